@@ -61,7 +61,7 @@ func ExampleOnce() {
 		{ID: "msg_1", Fence: 1}, // an earlier attempt that was delayed
 	} {
 		err := pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
-			seen, err := receiver.Once(ctx, tx, d.ID, d.Fence)
+			seen, err := receiver.Once(ctx, tx, "books:"+d.ID, d.Fence) // each handler has its own prefix
 			if err != nil {
 				return err
 			}

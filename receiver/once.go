@@ -38,6 +38,10 @@ RETURNING times, fence`
 
 // Once records a delivery in the caller's transaction, a pgx.Tx or *sql.Tx, and reports whether its message is new.
 // The caller's own writes commit or roll back together with that record.
+//
+// All handlers of a message get the same [Delivery.ID]. Handlers that share a database must each put their own constant
+// before it, as in "stock:"+d.ID, or they skip each other's work. Change a prefix only while its handler has no
+// unfinished or parked deliveries, because their repeats would look new.
 func Once(ctx context.Context, tx any, id string, fence int64) (Seen, error) {
 	var times, newest int64
 	var err error

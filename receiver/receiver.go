@@ -8,7 +8,8 @@
 //			return
 //		}
 //		err = pgx.BeginFunc(r.Context(), s.db, func(tx pgx.Tx) error {
-//			if seen, err := receiver.Once(r.Context(), tx, d.ID, d.Fence); err != nil || seen != receiver.First {
+//			seen, err := receiver.Once(r.Context(), tx, "paid:"+d.ID, d.Fence) // each handler has its own prefix
+//			if err != nil || seen != receiver.First {
 //				return err // nil if the message was already processed
 //			}
 //			return markPaid(r.Context(), tx, d.Body)
@@ -53,6 +54,7 @@ var (
 // Delivery is one attempt to deliver a message.
 type Delivery struct {
 	// ID is the same for every attempt. A replay, in which an operator sends the message again, has a different ID.
+	// All handlers of a message get the same ID; see [Once].
 	ID string
 	// Fence increases with each attempt of the message, across retries and replays.
 	Fence       int64

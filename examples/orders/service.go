@@ -15,10 +15,11 @@ import (
 // act is a service's action on a message. All its writes with tx commit or fail together.
 type act func(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) error
 
-// once makes act take effect once, however often a message arrives.
-func once(ctx context.Context, db *pgxpool.Pool, d *receiver.Delivery, act act) error {
+// once makes act take effect once, however often a message arrives. All handlers get the same id, so each has a
+// constant name as its prefix. Without it, handlers that share a database would skip each other's work.
+func once(ctx context.Context, db *pgxpool.Pool, name string, d *receiver.Delivery, act act) error {
 	return pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
-		if seen, err := receiver.Once(ctx, tx, d.ID, d.Fence); err != nil || seen != receiver.First {
+		if seen, err := receiver.Once(ctx, tx, name+":"+d.ID, d.Fence); err != nil || seen != receiver.First {
 			return err
 		}
 		return act(ctx, tx, d)
@@ -26,7 +27,7 @@ func once(ctx context.Context, db *pgxpool.Pool, d *receiver.Delivery, act act) 
 }
 
 // handler answers inboxd's deliveries.
-func handler(db *pgxpool.Pool, secret string, act act) http.Handler {
+func handler(db *pgxpool.Pool, name, secret string, act act) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx := r.Context()
 		d, err := receiver.Read(r, secret)
@@ -37,7 +38,7 @@ func handler(db *pgxpool.Pool, secret string, act act) http.Handler {
 		if d.Test {
 			return
 		}
-		if err := once(ctx, db, d, act); err != nil {
+		if err := once(ctx, db, name, d, act); err != nil {
 			log.Printf("%s: %v", d.ID, err)
 			http.Error(w, "not done, try again", http.StatusServiceUnavailable)
 		}
@@ -46,17 +47,20 @@ func handler(db *pgxpool.Pool, secret string, act act) http.Handler {
 
 // reader acts on deliveries that inboxd has written to a queue, here a stream of NATS. It confirms a message once the
 // work is committed. Until then the queue brings it again.
-func reader(db *pgxpool.Pool, act act) jetstream.MessageHandler {
+func reader(db *pgxpool.Pool, name string, act act) jetstream.MessageHandler {
 	return func(m jetstream.Msg) {
 		// NATS compares header names exactly. Add gives them the form in which http.Header finds any spelling.
 		header := http.Header{}
-		for name, values := range m.Headers() {
+		for key, values := range m.Headers() {
 			for _, value := range values {
-				header.Add(name, value)
+				header.Add(key, value)
 			}
 		}
 		d := &receiver.Delivery{ID: header.Get("webhook-id"), Header: header, Body: m.Data()}
-		if err := once(context.Background(), db, d, act); err != nil {
+		if replay := header.Get("inbox-replay"); replay != "0" {
+			d.ID += "#" + replay
+		}
+		if err := once(context.Background(), db, name, d, act); err != nil {
 			log.Printf("%s: %v", d.ID, err)
 			return
 		}

@@ -205,7 +205,7 @@ func serve(name string) error {
 	}
 	server := http.Server{
 		Addr: os.Getenv("LISTEN"), ReadHeaderTimeout: 5 * time.Second,
-		Handler: forgetful(handler(db, os.Getenv("HANDLER_SECRET"), service.act)),
+		Handler: forgetful(handler(db, name, os.Getenv("HANDLER_SECRET"), service.act)),
 	}
 	return server.ListenAndServe()
 }
