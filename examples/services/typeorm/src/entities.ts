@@ -15,7 +15,7 @@ export class Order {
   receipts!: number;
 }
 
-/** The columns that a service writes. Without `synchronize: false`, a generated migration would drop the others. */
+/** The columns that a service writes. `synchronize: false` keeps the table out of generated migrations. */
 @Entity("outbox_task", { synchronize: false })
 export class OutboxTask {
   @PrimaryGeneratedColumn({ type: "bigint" })
