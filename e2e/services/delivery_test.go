@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
 // awkward is text that a wrong encoding or a plain string literal changes.
@@ -70,7 +72,7 @@ func (e endpoint) post(t *testing.T, d delivery) int {
 	if d.ping {
 		request.Header.Set("Inbox-Test", "1")
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := (&http.Client{Timeout: rig.Patience}).Do(request)
 	if err != nil {
 		t.Log(err)
 		return 0
