@@ -131,13 +131,14 @@ linters:
             - pkg: github.com/inboxd/inboxd
               desc: postgres imports only inbox, migrations and internal packages
 
-        # browse follows the rules of a feature, except that features may import it.
+        # browse and copyhold follow the rules of a feature, except that features may import them.
         features: # their tests may use postgres, from an external test package
           list-mode: lax
           files: ["${base-path}/internal/*/*.go", "!$test"]
           allow:
             - github.com/inboxd/inboxd/inbox$
             - github.com/inboxd/inboxd/internal/browse$
+            - github.com/inboxd/inboxd/internal/copyhold$
             - github.com/inboxd/inboxd/internal/filters$
             - github.com/inboxd/inboxd/internal/handlerkind$
             - github.com/inboxd/inboxd/internal/lib/

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/outboxreader"
 	"github.com/inboxd/inboxd/internal/pg"
-	"github.com/inboxd/inboxd/internal/relaystate"
 )
 
 // Tasks gives access to the tasks in a service's outbox.
@@ -115,5 +115,5 @@ func (s *server) enableOutbox(ctx context.Context, name string) error {
 	if err != nil || source.Kind() != inbox.SourceOutbox {
 		return err
 	}
-	return relaystate.EnableOutbox(ctx, db.Pool(), source.ID)
+	return outboxreader.Enable(ctx, db.Pool(), source.ID)
 }

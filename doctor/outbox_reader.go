@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/relaystate"
+	"github.com/inboxd/inboxd/internal/outboxreader"
 )
 
 // secondReader explains the problem of an outbox that has another reader. It returns false for any other problem.
@@ -14,15 +14,15 @@ func (v *verdict) secondReader(s *inbox.Source, problem string) bool {
 	kind, change := backlogKinds[inbox.SourceOutbox].away, "inboxd sources change "+s.Name
 	isOff := "The source " + s.Name + " doesn't read its outbox, because " + problem
 	switch {
-	case strings.HasPrefix(problem, relaystate.OutboxHeld):
+	case strings.HasPrefix(problem, outboxreader.Held):
 		v.report(severityError, kind, isOff,
 			"Each event reaches only one reader. If this is a copy or a test, leave the source off. To replace the "+
 				"other installation, stop it first, and then run: "+change+" --enabled")
-	case strings.HasPrefix(problem, relaystate.OutboxStandby):
+	case strings.HasPrefix(problem, outboxreader.Standby):
 		v.report(severityError, kind, isOff,
 			"This source's handlers get none of the events. Subscribe them to the older source, and disable this one.",
 		).addActions(changeSource("Disable", s.Name, object{"enabled": false}, "--no-enabled"))
-	case strings.HasPrefix(problem, relaystate.OutboxShared):
+	case strings.HasPrefix(problem, outboxreader.Shared):
 		v.report(severityError, kind, "The source "+s.Name+" gets only some of its events, because "+problem,
 			"The missing events are in the other installation's inbox, so keep its database. In the installation "+
 				"that shouldn't read, run: "+change+" --no-enabled")

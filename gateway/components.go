@@ -1,7 +1,6 @@
 package gateway
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -21,7 +20,6 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lookup"
 	"github.com/inboxd/inboxd/internal/orderbreak"
-	"github.com/inboxd/inboxd/internal/outboxreader"
 	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/retries"
 	"github.com/inboxd/inboxd/internal/tenants"
@@ -314,11 +312,7 @@ func (g *Gateway) openRelays(context.Context) error {
 		return nil
 	}
 	g.relays = relay.New(relay.Config{
-		Open: func(ctx context.Context, s *inbox.Source) (relay.Store, error) {
-			limited := *s
-			limited.BodyLimit = cmp.Or(s.BodyLimit, g.cfg.Settings.BodyLimit)
-			return outboxreader.Open(ctx, &limited, g.db.Pool(), g.owner)
-		},
+		Open: g.openOutbox,
 		OpenQueue: func(s *inbox.Source) (queue.Reader, error) {
 			reader, err := openQueue(s, g.forwarder, queue.Config{
 				Dial: g.dialer.DialContext, Instance: g.owner, Logger: g.cfg.Log,

@@ -4,7 +4,7 @@ import (
 	"github.com/inboxd/inboxd/api"
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/ingest"
-	"github.com/inboxd/inboxd/outbox/tasks"
+	"github.com/inboxd/inboxd/internal/outboxreader"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/processor"
 	"github.com/inboxd/inboxd/relay"
@@ -22,5 +22,6 @@ var (
 	_ ingest.ChangeHolder         = (*postgres.Snapshots)(nil)
 	_ processor.Refresher         = (*postgres.Snapshots)(nil)
 	_ processor.TrialRequestStore = (*postgres.DB)(nil)
-	_ relay.Checker               = tasks.Checker(nil)
+	_ relay.Checker               = guardedOutbox{}
+	_ outboxreader.Admitter       = guardedOutbox{}
 )

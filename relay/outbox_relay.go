@@ -68,7 +68,7 @@ const (
 // were written, and the claim query doesn't need to examine ordering keys.
 type relay struct {
 	Store
-	reader    *outboxreader.Store // the same Store, if it watches for other readers; otherwise nil
+	reader    outboxreader.Admitter // the same Store, if it watches for other readers; otherwise nil
 	source    *inbox.Source
 	settings  inbox.OutboxSettings
 	inbox     Inbox
@@ -103,7 +103,7 @@ type group struct {
 func newRelay(source *inbox.Source, settings inbox.OutboxSettings, store Store, cfg Config, m *relayMetrics) *relay {
 	log := cfg.Logger.With().Str("source", source.Name).Logger()
 	r := &relay{Store: store, source: source, settings: settings, inbox: cfg.Inbox, log: log}
-	r.reader, _ = store.(*outboxreader.Store)
+	r.reader, _ = store.(outboxreader.Admitter)
 	r.unavailable.Store(r.reader != nil) // until the first turn has admitted it
 	r.lease = leader.Lease{Store: store, Owner: cfg.Owner, Length: relayLease, Logger: log}
 	r.reclaimer = leader.Reclaimer{Store: store, Snapshots: r, Owner: cfg.Owner, Reclaimed: m.reclaimed, Logger: log}

@@ -102,8 +102,8 @@ func judge(t *testing.T, all []execution) {
 	wantAtMost(t, kept, largestLookup, "rows in one lookup of a cached plan", (*step).scanned)
 }
 
-// raisePrimaryKeys makes the primary keys cost one level more. A planner that expects one row chooses the index with the
-// fewest levels, and each connection remembers the levels that it last saw. So the plans would depend on which
+// raisePrimaryKeys makes the primary keys cost one level more. A planner that expects one row chooses the index with
+// the fewest levels, and each connection remembers the levels that it last saw. So the plans would depend on which
 // connection has used which index. A partial index with more levels is left to the leader's VACUUM, which is off here.
 func (s *shop) raisePrimaryKeys() {
 	s.exec(`CREATE TABLESPACE higher LOCATION '' WITH (random_page_cost = 4.13)`)

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/internal/relaystate"
+	"github.com/inboxd/inboxd/internal/outboxreader"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -44,7 +44,7 @@ func TestOnlyTheOldestSourceReadsAnOutbox(t *testing.T) {
 	rig.RegisterOutbox(t, i, "first", shop.URL)
 	publish(t, shop, 2)
 	rig.RegisterOutbox(t, i, "second", shop.URL+"&application_name=second")
-	const standsBy = relaystate.OutboxStandby + ", namely first"
+	const standsBy = outboxreader.Standby + ", namely first"
 	i.FindingWith(t, "outbox_away", standsBy)
 	publish(t, shop, 14)
 	stopInstance(t, i)
@@ -83,7 +83,7 @@ func TestCopyLeavesTheOutboxToProduction(t *testing.T) {
 	w, copied, production, shop := newCopy(t)
 	drill := copied.Start(t)
 	publish(t, shop, 10)
-	drill.FindingWith(t, "outbox_away", relaystate.OutboxHeld)
+	drill.FindingWith(t, "outbox_away", outboxreader.Held)
 
 	stopInstance(t, production)
 	stopInstance(t, drill)
@@ -93,7 +93,7 @@ func TestCopyLeavesTheOutboxToProduction(t *testing.T) {
 		drill.Expect(t, 0, "apply "+rig.YAMLFile(t, "orders.yaml", fmt.Sprintf(file, enabled)))
 	}
 	rig.Eventually(t, "the copy stays off while production restarts", func() bool {
-		return fmt.Sprint(drill.RunTask(t, "outbox/orders")) == relaystate.OutboxHeld
+		return fmt.Sprint(drill.RunTask(t, "outbox/orders")) == outboxreader.Held
 	})
 	production = w.Start(t)
 	publish(t, shop, 10)
@@ -117,14 +117,14 @@ func TestProductionReturnsToACopyAtWork(t *testing.T) {
 	wantStoredBy(t, copied, "orders", 2+4)
 
 	production = w.Start(t)
-	production.FindingWith(t, "outbox_away", relaystate.OutboxShared)
+	production.FindingWith(t, "outbox_away", outboxreader.Shared)
 	rig.Eventually(t, "production gets an ordered event", func() bool {
 		if _, err := shop.Change(t.Context(), 1, func() {}, true); err != nil {
 			t.Fatal(err)
 		}
 		return storedBy(t, w, "orders") > 2
 	})
-	drill.FindingWith(t, "outbox_away", relaystate.OutboxShared)
+	drill.FindingWith(t, "outbox_away", outboxreader.Shared)
 }
 
 // After a disaster, the old instances may still run when the new ones start.
@@ -151,7 +151,7 @@ func TestNewSourceLeavesAMySQLOutboxToProduction(t *testing.T) {
 		rig.Eventually(t, "production reads", func() bool { return storedBy(t, w, "orders") == 1 })
 		staging := rig.NewWorld(t).Start(t)
 		rig.RegisterOutbox(t, staging, "orders", shop.relay)
-		staging.FindingWith(t, "outbox_away", relaystate.OutboxHeld)
+		staging.FindingWith(t, "outbox_away", outboxreader.Held)
 		for range 20 {
 			shop.run(t, `INSERT INTO outbox_task (body) VALUES ('{}')`)
 		}

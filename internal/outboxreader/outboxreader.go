@@ -12,8 +12,13 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/pg"
-	"github.com/inboxd/inboxd/internal/relaystate"
-	"github.com/inboxd/inboxd/outbox/tasks"
+)
+
+// The problem of an outbox begins with one of these texts if the outbox has a second reader.
+const (
+	Held    = "another installation was reading this outbox first"
+	Shared  = "another installation is reading this outbox too"
+	Standby = "an older source has the same outbox"
 )
 
 // ErrWait means that it is too early to tell whether the source may read. That is no fault.
@@ -22,112 +27,116 @@ var ErrWait = errors.New("the source is watching for another reader")
 // inboxTimeout leaves most of a relay's turn for the outbox.
 const inboxTimeout = 3 * time.Second
 
-type outbox interface {
-	tasks.Store
-	tasks.Checker
+// Outbox is the part of an outbox's store that involves its lease.
+type Outbox interface {
 	ReadLease(ctx context.Context) (owner string, expires, now time.Time, err error)
+	Lead(ctx context.Context, owner string, length time.Duration) (term int64, err error)
+	Yield(ctx context.Context, owner string) error
+	Claim(ctx context.Context, owner string, token inbox.Token, wants []inbox.Want) ([]inbox.Claim, time.Time, error)
+	Check(ctx context.Context) error
 }
 
-// Store is an outbox whose lease names its reader. Admit must succeed before the first claim. Admit, Check and Lead
-// must be called from one goroutine.
-type Store struct {
-	outbox
-	db    pg.Conn // the inbox
-	watch watch
-	owner atomic.Pointer[string] // set once, by the first Admit that succeeds
+// Admitter is a store that has a Guard.
+type Admitter interface {
+	Admit(ctx context.Context, length time.Duration) error
+}
+
+// Guard stands before an Outbox, and names the reader in its lease. Admit must succeed before the first claim. Admit,
+// Check and Lead must be called from one goroutine.
+type Guard struct {
+	outbox Outbox
+	db     pg.Conn // the inbox
+	watch  watch
+	owner  atomic.Pointer[string] // set once, by the first Admit that succeeds
 
 	other     string // the instance of another installation that was last seen at work
 	inboxDown bool
 	term      int64
 }
 
-// Open is like tasks.Open.
-func Open(ctx context.Context, source *inbox.Source, db pg.Conn, instance string) (*Store, error) {
-	store, err := tasks.Open(ctx, source)
-	if err != nil {
-		return nil, err
-	}
-	return &Store{outbox: store.(outbox), db: db, watch: watch{instance: instance, source: source.ID}}, nil
+// NewGuard returns the Guard of a source on an instance.
+func NewGuard(outbox Outbox, db pg.Conn, source int64, instance string) *Guard {
+	return &Guard{outbox: outbox, db: db, watch: watch{instance: instance, source: source}}
 }
 
 // Admit returns nil if the source may read for now. It may take the lease, for the given length.
-func (s *Store) Admit(ctx context.Context, length time.Duration) error {
-	owner, expires, now, err := s.ReadLease(ctx)
+func (g *Guard) Admit(ctx context.Context, length time.Duration) error {
+	owner, expires, now, err := g.outbox.ReadLease(ctx)
 	if err != nil {
 		return err
 	}
 	l := lease{parseOwner(owner), expires, now}
-	v, standing, err := s.decide(ctx, l)
-	if s.inboxDown = err != nil; s.inboxDown {
-		if s.watch.reading && s.owner.Load() != nil {
+	v, s, err := g.decide(ctx, l)
+	if g.inboxDown = err != nil; g.inboxDown {
+		if g.watch.reading && g.owner.Load() != nil {
 			return nil
 		}
 		return err
 	}
-	if s.watch.renewals > 0 {
-		s.other = l.owner.Instance
+	if g.watch.renewals > 0 {
+		g.other = l.owner.Instance
 	}
 	switch v {
 	case wait:
 		return ErrWait
 	case hold:
-		return errors.New(relaystate.OutboxHeld)
+		return errors.New(Held)
 	case standBy:
-		return fmt.Errorf("%s, namely %s", relaystate.OutboxStandby, standing.OwnerSource)
+		return fmt.Errorf("%s, namely %s", Standby, s.OwnerSource)
 	case read, take:
 	}
-	s.owner.CompareAndSwap(nil, new(formatOwner(relaystate.OutboxReader{
-		Instance: s.watch.instance, Source: s.watch.source, Run: standing.Run, ReadBefore: standing.ReadBefore,
+	g.owner.CompareAndSwap(nil, new(formatOwner(identity{
+		Instance: g.watch.instance, Source: g.watch.source, Run: s.Run, ReadBefore: s.ReadBefore,
 	})))
 	if v == take {
-		if err = s.outbox.Yield(ctx, owner); err == nil {
-			_, err = s.Lead(ctx, "", length)
+		if err = g.outbox.Yield(ctx, owner); err == nil {
+			_, err = g.Lead(ctx, "", length)
 		}
 	}
 	return err
 }
 
 // decide stores a verdict that must outlast this instance.
-func (s *Store) decide(ctx context.Context, l lease) (v verdict, standing relaystate.OutboxStanding, err error) {
+func (g *Guard) decide(ctx context.Context, l lease) (v verdict, s standing, err error) {
 	ctx, cancel := context.WithTimeout(ctx, inboxTimeout)
 	defer cancel()
-	if standing, err = relaystate.ReadOutboxStanding(ctx, s.db, s.watch.source, l.owner); err != nil {
-		return wait, standing, err
+	if s, err = readStanding(ctx, g.db, g.watch.source, l.owner); err != nil {
+		return wait, s, err
 	}
-	switch v = s.watch.see(l, &standing); {
-	case v == hold && !standing.Held:
-		err = relaystate.HoldOutbox(ctx, s.db, s.watch.source)
-	case s.watch.reading && (!standing.Admitted || standing.Held):
-		err = relaystate.AdmitOutbox(ctx, s.db, s.watch.source)
+	switch v = g.watch.see(l, &s); {
+	case v == hold && !s.Held:
+		err = saveHeld(ctx, g.db, g.watch.source)
+	case g.watch.reading && (!s.Admitted || s.Held):
+		err = saveAdmitted(ctx, g.db, g.watch.source)
 	}
-	return v, standing, err
+	return v, s, err
 }
 
 // Check also reports an outbox that two installations read.
-func (s *Store) Check(ctx context.Context) error {
-	if s.watch.shared() {
-		return fmt.Errorf("%s, on the instance %.100q", relaystate.OutboxShared, s.other)
+func (g *Guard) Check(ctx context.Context) error {
+	if g.watch.shared() {
+		return fmt.Errorf("%s, on the instance %.100q", Shared, g.other)
 	}
-	return s.outbox.Check(ctx)
+	return g.outbox.Check(ctx)
 }
 
 // Lead doesn't renew the lease while the inbox is down. The instance can't relay then, and it must not keep out the
 // instances of a database that replaces its own.
-func (s *Store) Lead(ctx context.Context, _ string, length time.Duration) (term int64, err error) {
-	if !s.inboxDown {
-		s.term, err = s.outbox.Lead(ctx, *s.owner.Load(), length)
+func (g *Guard) Lead(ctx context.Context, _ string, length time.Duration) (term int64, err error) {
+	if !g.inboxDown {
+		g.term, err = g.outbox.Lead(ctx, *g.owner.Load(), length)
 	}
-	return s.term, err
+	return g.term, err
 }
 
 // Yield releases the lease that Lead has taken.
-func (s *Store) Yield(ctx context.Context, _ string) error {
-	return s.outbox.Yield(ctx, *s.owner.Load())
+func (g *Guard) Yield(ctx context.Context, _ string) error {
+	return g.outbox.Yield(ctx, *g.owner.Load())
 }
 
 // Claim claims tasks under the name in the lease.
-func (s *Store) Claim(
+func (g *Guard) Claim(
 	ctx context.Context, _ string, token inbox.Token, wants []inbox.Want,
 ) ([]inbox.Claim, time.Time, error) {
-	return s.outbox.Claim(ctx, *s.owner.Load(), token, wants)
+	return g.outbox.Claim(ctx, *g.owner.Load(), token, wants)
 }

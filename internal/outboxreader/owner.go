@@ -4,9 +4,19 @@ import (
 	"fmt"
 	"strings"
 	"time"
-
-	"github.com/inboxd/inboxd/internal/relaystate"
 )
+
+// identity names a source on an instance.
+//
+// A source's life is divided into runs. The first begins at its creation. The next begins whenever the sequences jump,
+// which is when the database has been restarted, promoted or restored. So a copy shares only its earlier runs with
+// its original.
+type identity struct {
+	Instance   string
+	Source     int64     // 0 for an instance of 0.4.1 or earlier, which gives only its name
+	Run        time.Time // the start of the run in which the instance began to read
+	ReadBefore time.Time // until when the source had read before that run
+}
 
 // The column outbox_relay.owner is the instance's name, followed by these fields. Earlier releases only compare it with
 // their own name, and the service's table needs no change.
@@ -15,17 +25,17 @@ const (
 	fields      = "%d run=%d read_before=%d"
 )
 
-func formatOwner(r relaystate.OutboxReader) string {
+func formatOwner(r identity) string {
 	return r.Instance + fieldsStart + fmt.Sprintf(fields, r.Source, r.Run.UnixMicro(), r.ReadBefore.UnixMicro())
 }
 
-func parseOwner(owner string) relaystate.OutboxReader {
+func parseOwner(owner string) identity {
 	instance, rest, _ := strings.Cut(owner, fieldsStart)
 	var source, run, readBefore int64
 	if _, err := fmt.Sscanf(rest, fields, &source, &run, &readBefore); err != nil {
-		return relaystate.OutboxReader{Instance: owner}
+		return identity{Instance: owner}
 	}
-	return relaystate.OutboxReader{
+	return identity{
 		Instance: instance, Source: source, Run: time.UnixMicro(run), ReadBefore: time.UnixMicro(readBefore),
 	}
 }

@@ -2,8 +2,6 @@ package outboxreader
 
 import (
 	"time"
-
-	"github.com/inboxd/inboxd/internal/relaystate"
 )
 
 const (
@@ -27,7 +25,7 @@ const (
 
 // lease is the row of outbox_relay. Its times are those of the outbox's database.
 type lease struct {
-	owner        relaystate.OutboxReader
+	owner        identity
 	expires, now time.Time
 }
 
@@ -61,7 +59,7 @@ type watch struct {
 // shared reports whether another installation has recently been at work.
 func (w *watch) shared() bool { return w.last.now.Before(w.sharedUntil) }
 
-func (w *watch) see(l lease, s *relaystate.OutboxStanding) verdict {
+func (w *watch) see(l lease, s *standing) verdict {
 	ours := s.OwnerReports || l.owner.Instance == w.instance
 	w.record(l, s, ours)
 	if w.olderHasIt(s) {
@@ -83,7 +81,7 @@ func (w *watch) see(l lease, s *relaystate.OutboxStanding) verdict {
 	return read
 }
 
-func (w *watch) record(l lease, s *relaystate.OutboxStanding, ours bool) {
+func (w *watch) record(l lease, s *standing, ours bool) {
 	first := w.last.now.IsZero()
 	if first || !l.expires.Equal(w.last.expires) {
 		w.changedAt = s.Now
@@ -103,13 +101,13 @@ func (w *watch) record(l lease, s *relaystate.OutboxStanding, ours bool) {
 
 // olderHasIt reports whether the lease's last owner is an older source that is enabled. If that source stores counts
 // without this lease, it has been given another outbox.
-func (w *watch) olderHasIt(s *relaystate.OutboxStanding) bool {
+func (w *watch) olderHasIt(s *standing) bool {
 	moved := !w.last.live() && s.OwnerCountedAt.After(w.changedAt.Add(countLag))
 	return s.OwnerEnabled && w.last.owner.Source < w.source && !moved
 }
 
 // begin judges a source that this instance isn't reading yet.
-func (w *watch) begin(s *relaystate.OutboxStanding, ours bool) verdict {
+func (w *watch) begin(s *standing, ours bool) verdict {
 	l, atWork := &w.last, w.renewals > 0
 	if established := s.Admitted || s.Counted; !established {
 		switch {
@@ -134,7 +132,7 @@ func (w *watch) begin(s *relaystate.OutboxStanding, ours bool) verdict {
 
 // cameLater reports whether a source that hasn't read in its current run is new, or a copy of the one at work.
 // Otherwise its database may just have been restarted, and the other one may have begun meanwhile.
-func cameLater(s *relaystate.OutboxStanding, other relaystate.OutboxReader) bool {
+func cameLater(s *standing, other identity) bool {
 	isNew := s.ReadBefore.Unix() <= 0
 	otherIsInSharedRun := s.OwnerSource != ""
 	otherWentOn := other.ReadBefore.After(s.ReadBefore)

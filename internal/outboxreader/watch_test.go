@@ -4,13 +4,6 @@ import (
 	"slices"
 	"testing"
 	"time"
-
-	"github.com/inboxd/inboxd/internal/relaystate"
-)
-
-type (
-	reader   = relaystate.OutboxReader
-	standing = relaystate.OutboxStanding
 )
 
 func at(second int) time.Time { return time.Unix(1e9+int64(second), 0) }
@@ -39,9 +32,9 @@ type change struct {
 func TestVerdicts(t *testing.T) {
 	var (
 		backup   = at(-1000)
-		same     = reader{Instance: "other", Source: 2}
-		older    = reader{Instance: "other", Source: 1}
-		earlier  = reader{Instance: "other"}
+		same     = identity{Instance: "other", Source: 2}
+		older    = identity{Instance: "other", Source: 1}
+		earlier  = identity{Instance: "other"}
 		restored = standing{ReadBefore: backup, OwnerSource: "orders"}
 		second   = standing{Admitted: true, HasOlder: true, OwnerReports: true, OwnerSource: "first", OwnerEnabled: true}
 		reads    = []change{{0, read}}
@@ -49,7 +42,7 @@ func TestVerdicts(t *testing.T) {
 	)
 	for name, test := range map[string]struct {
 		standing standing
-		owner    reader
+		owner    identity
 		lease    func(int) time.Time
 		counts   bool // the owner's source stores counts
 		want     []change
@@ -71,7 +64,7 @@ func TestVerdicts(t *testing.T) {
 			standing: restored, owner: same, lease: from(35, killed, renewed), want: []change{{0, wait}, {35, hold}},
 		},
 		"a copy of a database that has since been restarted": {
-			standing: standing{ReadBefore: backup}, owner: reader{Source: 2, ReadBefore: at(-500)}, lease: renewed,
+			standing: standing{ReadBefore: backup}, owner: identity{Source: 2, ReadBefore: at(-500)}, lease: renewed,
 			want: isHeld,
 		},
 		"an upgraded copy": {standing: standing{ReadBefore: backup}, owner: earlier, lease: renewed, want: isHeld},
@@ -80,7 +73,7 @@ func TestVerdicts(t *testing.T) {
 			want: []change{{0, read}, {20, take}}, shared: true,
 		},
 		"production returns with a restarted database": {
-			standing: standing{ReadBefore: at(-500)}, owner: reader{Source: 2, ReadBefore: backup}, lease: renewed,
+			standing: standing{ReadBefore: at(-500)}, owner: identity{Source: 2, ReadBefore: backup}, lease: renewed,
 			want: []change{{0, wait}, {5, read}, {20, take}}, shared: true,
 		},
 		"production beside an earlier release's copy": {
@@ -100,7 +93,7 @@ func TestVerdicts(t *testing.T) {
 			want: []change{{0, standBy}, {11, wait}, {14, read}},
 		},
 		"the first source is enabled again": {
-			standing: standing{OwnerReports: true}, owner: reader{Source: 3}, lease: renewed, want: []change{{0, take}},
+			standing: standing{OwnerReports: true}, owner: identity{Source: 3}, lease: renewed, want: []change{{0, take}},
 		},
 		"the outbox's clock was set back": {lease: func(int) time.Time { return at(3600) }, want: reads},
 	} {
@@ -124,11 +117,11 @@ func TestVerdicts(t *testing.T) {
 }
 
 func TestOwner(t *testing.T) {
-	want := reader{Instance: "my host-7-ab", Source: 3, Run: at(5), ReadBefore: at(1)}
+	want := identity{Instance: "my host-7-ab", Source: 3, Run: at(5), ReadBefore: at(1)}
 	if got := parseOwner(formatOwner(want)); got != want {
 		t.Errorf("read %+v, want %+v", got, want)
 	}
-	if got := parseOwner("host-7-ab"); got != (reader{Instance: "host-7-ab"}) {
+	if got := parseOwner("host-7-ab"); got != (identity{Instance: "host-7-ab"}) {
 		t.Errorf("read the owner of an earlier release as %+v", got)
 	}
 }

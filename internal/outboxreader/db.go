@@ -1,4 +1,4 @@
-package relaystate
+package outboxreader
 
 import (
 	"context"
@@ -11,32 +11,13 @@ import (
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
-// The problem of an outbox begins with one of these texts if the outbox has a second reader.
-const (
-	OutboxHeld    = "another installation was reading this outbox first"
-	OutboxShared  = "another installation is reading this outbox too"
-	OutboxStandby = "an older source has the same outbox"
-)
-
-// OutboxReader identifies a source on an instance.
-//
-// A source's life is divided into runs. The first begins at its creation. The next begins whenever the sequences jump,
-// which is when the database has been restarted, promoted or restored. So a copy shares only its earlier runs with
-// its original.
-type OutboxReader struct {
-	Instance   string
-	Source     int64     // 0 for an instance of 0.4.1 or earlier, which gives only its name
-	Run        time.Time // the start of the run in which the instance began to read
-	ReadBefore time.Time // until when the source had read before that run
-}
-
-// OutboxStanding is what the database knows of a source, and of the owner of its outbox's lease. The Unix epoch
+// standing is what the database knows of a source, and of the owner of its outbox's lease. The Unix epoch
 // stands for never.
-type OutboxStanding struct {
+type standing struct {
 	Now        time.Time
 	Run        time.Time // the start of the source's current run
 	ReadBefore time.Time // until when it has read before this run
-	Admitted   bool      // AdmitOutbox or EnableOutbox was called in this run
+	Admitted   bool      // saveAdmitted or Enable was called in this run
 	Counted    bool      // it has owned the lease in this run, perhaps on an instance of an earlier release
 	Held       bool
 	HasOlder   bool // an older outbox source is enabled
@@ -48,8 +29,8 @@ type OutboxStanding struct {
 }
 
 const (
-	// outboxRuns has the current run of the source @source.
-	outboxRuns = `
+	// currentRun has the current run of the source @source.
+	currentRun = `
 WITH jump AS (
     SELECT coalesce(max(at), 'epoch') AS at FROM sequence_jump
 ), own AS (
@@ -60,9 +41,9 @@ WITH jump AS (
     WHERE s.id = @source
 )`
 
-	// readOutboxStanding compares the owner's report with the latest one, because no instance can report while the
+	// selectStanding compares the owner's report with the latest one, because no instance can report while the
 	// database is read-only or full.
-	readOutboxStanding = outboxRuns + `
+	selectStanding = currentRun + `
 SELECT now(), run, own.read_before, (own.admitted_at >= run) IS TRUE, (own.counted_at >= run) IS TRUE, own.held IS TRUE,
        EXISTS (SELECT FROM source WHERE id < @source AND provider = @provider AND enabled AND deleted_at IS NULL),
        EXISTS (SELECT FROM instance
@@ -73,48 +54,46 @@ FROM own CROSS JOIN jump
 LEFT JOIN source AS s ON s.id = @owner AND (s.created_at = @run OR @run IN (SELECT at FROM sequence_jump))
 LEFT JOIN outbox_state AS o ON o.source_id = s.id`
 
-	admitOutbox = outboxRuns + `
+	markAdmitted = currentRun + `
 INSERT INTO outbox_state (source_id, admitted_at, read_before)
 SELECT id, greatest(now(), run), read_before FROM own WHERE held OR NOT @only_held
 ON CONFLICT (source_id) DO UPDATE
 SET admitted_at = excluded.admitted_at, read_before = excluded.read_before, held = false`
 
-	holdOutbox = `
+	markHeld = `
 INSERT INTO outbox_state (source_id, held) VALUES ($1, true) ON CONFLICT (source_id) DO UPDATE SET held = true`
 )
 
-// ReadOutboxStanding first lets the sequences jump if that is due, so that a fresh copy is in a run of its own.
-func ReadOutboxStanding(
-	ctx context.Context, conn pg.Conn, source int64, owner OutboxReader,
-) (standing OutboxStanding, err error) {
+// readStanding first lets the sequences jump if that is due, so that a fresh copy is in a run of its own.
+func readStanding(ctx context.Context, conn pg.Conn, source int64, owner identity) (s standing, err error) {
 	batch := &pgx.Batch{}
 	batch.Queue(`SELECT guard_sequences()`)
-	batch.Queue(readOutboxStanding, pgx.StrictNamedArgs{
+	batch.Queue(selectStanding, pgx.StrictNamedArgs{
 		"source": source, "provider": inbox.ProviderOutbox,
 		"instance": inbox.ValidText(owner.Instance), "owner": owner.Source, "run": owner.Run,
 	}).Query(func(rows pgx.Rows) (err error) {
-		standing, err = pgx.CollectExactlyOneRow(rows, pgx.RowToStructByPos[OutboxStanding])
+		s, err = pgx.CollectExactlyOneRow(rows, pgx.RowToStructByPos[standing])
 		return err
 	})
 	if err := conn.SendBatch(ctx, batch).Close(); err != nil {
-		return standing, fmt.Errorf("find out whether the source may read its outbox: %w", pg.MapError(err))
+		return s, fmt.Errorf("find out whether the source may read its outbox: %w", pg.MapError(err))
 	}
-	return standing, nil
+	return s, nil
 }
 
-// AdmitOutbox records that a source reads its outbox in its current run.
-func AdmitOutbox(ctx context.Context, conn pg.Conn, source int64) error {
-	return saveStanding(ctx, conn, admitOutbox, pgx.StrictNamedArgs{"source": source, "only_held": false})
+// saveAdmitted records that a source reads its outbox in its current run.
+func saveAdmitted(ctx context.Context, conn pg.Conn, source int64) error {
+	return saveStanding(ctx, conn, markAdmitted, pgx.StrictNamedArgs{"source": source, "only_held": false})
 }
 
-// HoldOutbox keeps a source from its outbox until it is admitted.
-func HoldOutbox(ctx context.Context, conn pg.Conn, source int64) error {
-	return saveStanding(ctx, conn, holdOutbox, source)
+// saveHeld keeps a source from its outbox until it is admitted.
+func saveHeld(ctx context.Context, conn pg.Conn, source int64) error {
+	return saveStanding(ctx, conn, markHeld, source)
 }
 
-// EnableOutbox admits a source if it is held.
-func EnableOutbox(ctx context.Context, conn pg.Conn, source int64) error {
-	return saveStanding(ctx, conn, admitOutbox, pgx.StrictNamedArgs{"source": source, "only_held": true})
+// Enable admits a source if it is held.
+func Enable(ctx context.Context, conn pg.Conn, source int64) error {
+	return saveStanding(ctx, conn, markAdmitted, pgx.StrictNamedArgs{"source": source, "only_held": true})
 }
 
 func saveStanding(ctx context.Context, conn pg.Conn, statement string, args any) error {
