@@ -110,7 +110,7 @@ func (c *commandIO) ask(ctx context.Context, prompt string) string {
 // warn prints a warning from the API, unless the user has just confirmed it.
 func (c *commandIO) warn(text string) {
 	if !c.confirmed {
-		fmt.Fprintf(c.err, "warning: %s\n", oneLine(text))
+		fmt.Fprintf(c.err, "warning: %s\n", pasteable(text))
 	}
 }
 

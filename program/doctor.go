@@ -280,6 +280,14 @@ func printFindings(w io.Writer, found client.FindingList) {
 		untrusted(found.Instance), untrusted(found.Version))
 }
 
+// pasteable is like untrusted, for a text that may contain a command. Quotes alone are no reason to escape it.
+func pasteable(text string) string {
+	if oneLine(text) == text {
+		return text
+	}
+	return untrusted(text).String()
+}
+
 // oneLine replaces line breaks and control characters, so that text is safe to print to a terminal. It keeps quotes,
 // so that commands can still be pasted into a shell.
 func oneLine(text string) string {

@@ -355,7 +355,7 @@ func (cmd *handlersPing) Run(ctx context.Context, c *commandIO, api *client.Clie
 			fmt.Fprintf(w, "%s\n", untrusted(ping.ResponseBody))
 		}
 		if ping.Note != nil {
-			fmt.Fprintf(w, "%s\n", oneLine(*ping.Note))
+			fmt.Fprintf(w, "%s\n", pasteable(*ping.Note))
 		}
 	})
 	if err == nil && !ping.OK {

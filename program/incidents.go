@@ -49,7 +49,7 @@ func (cmd *incidentsList) Run(ctx context.Context, c *commandIO, api *client.Cli
 				affected = strconv.FormatInt(*i.Affected, 10)
 			}
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
-				i.ID, i.Severity, incidentSubject(i), stamp(i.BeganAt), closed, affected, oneLine(i.Summary))
+				i.ID, i.Severity, incidentSubject(i), stamp(i.BeganAt), closed, affected, pasteable(i.Summary))
 		}
 	})
 }

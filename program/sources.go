@@ -123,7 +123,7 @@ func (cmd *sourcesTest) Run(ctx context.Context, c *commandIO, api *client.Clien
 				orDash(tested.RefusedFor), orDash(tested.Advice), tested.ResponseStatus, untrusted(tested.ResponseBody))
 		}
 		for _, remark := range tested.Remarks {
-			fmt.Fprintln(w, oneLine(remark))
+			fmt.Fprintln(w, pasteable(remark))
 		}
 	})
 	if err == nil && tested.Result == client.TestRefused {
