@@ -25,7 +25,10 @@ SELECT m.id, s.name, u.unfinished, to_jsonb(r),
                  WHERE o.id = m.id AND o.finished_at >= @since), '[]')
 FROM %s AS m
 JOIN source AS s ON s.id = m.source_id
-CROSS JOIN LATERAL (SELECT EXISTS (SELECT FROM delivery AS d WHERE d.id = m.id OFFSET 0) AS unfinished) AS u
+CROSS JOIN LATERAL (
+    SELECT EXISTS (SELECT FROM delivery AS d WHERE d.id = m.id OFFSET 0)
+        OR EXISTS (SELECT FROM ` + keptMessages + ` AS k WHERE k.id = m.id OFFSET 0) AS unfinished
+) AS u
 CROSS JOIN LATERAL (
     SELECT m.id, m.received_at, m.source_id, m.message_id, m.message_type, m.event_time, m.biz_key,
            m.biz_scope, m.ordering_key, m.tenant, m.content_type

@@ -38,6 +38,7 @@
 //
 // Maintenance:
 //   - leader_lease, reclaim, orphans, partitions, retention, archive, vacuum: the leader's work
+//   - retention_kept: what deleted handlers and sources keep from retention
 //   - migrate, instance_urls: the schema, and the public URLs of running instances
 //   - sequence_jump: the jumps of the sequences, which keep a number from being used twice
 //   - future_times, clamp_codecs: times that are in the future or can't be represented

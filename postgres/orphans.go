@@ -38,6 +38,9 @@ WITH orphan AS (
     DELETE FROM delivery AS d USING orphan AS o
     WHERE d.id = ANY (ARRAY [o.id]) AND d.handler_id = ANY (ARRAY [o.handler_id])
     RETURNING d.*
+), kept AS (
+    INSERT INTO kept_message (id) SELECT DISTINCT id FROM finished ORDER BY id
+    ON CONFLICT (id) DO UPDATE SET discarded_at = now()
 )
 INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
                      max_retry_count, result, ordering_key, last_error)
@@ -47,10 +50,13 @@ FROM finished
 RETURNING id, handler_id`
 
 // DiscardOrphans discards a page of deliveries of deleted handlers, and returns how many. It deletes their lanes
-// first, so that no lane needs to be advanced.
+// first, so that no lane needs to be advanced. Retention leaves their messages for a week.
 func (db *DB) DiscardOrphans(ctx context.Context, page int) (int, error) {
 	if _, err := db.pool.Exec(ctx, endOrphanLanes, pg.Planned, pgx.StrictNamedArgs{"page": page}); err != nil {
 		return 0, fmt.Errorf("delete the lanes of deleted handlers: %w", pg.MapError(err))
+	}
+	if _, err := db.pool.Exec(ctx, forgetKept, pg.Planned, pgx.StrictNamedArgs{"page": page}); err != nil {
+		return 0, fmt.Errorf("release the messages of deleted handlers: %w", pg.MapError(err))
 	}
 	var messages []int64
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {

@@ -15,7 +15,8 @@ import (
 
 // Retention drops a day's partition if it has expired for all sources, and deletes rows if it has expired for only
 // some. Both lock the partition exclusively while they check for unfinished deliveries and remove the rest. A replay
-// reads the message in its own transaction, so either it commits first and is seen, or it finds no message.
+// reads the message in its own transaction, so either it commits first and is seen, or it finds no message. The
+// messages in kept_message are treated like those of unfinished deliveries.
 
 // These limit how long retention can block the readers of an old day.
 const (
@@ -43,34 +44,46 @@ WITH day AS (
               SELECT attname FROM pg_attribute WHERE attrelid = p.oid AND attnum <= 8 AND NOT attisdropped
               EXCEPT SELECT attname FROM pg_attribute WHERE attrelid = c.oid))
 ), rule AS (
-    SELECT s.id, t.parent,
+    SELECT s.id, t.parent, s.deleted_at IS NOT NULL AS deleted,
            CASE WHEN t.parent = 'inbox_message' THEN (s.deleted_at AT TIME ZONE 'UTC')::date + 1 END AS last,
            CASE WHEN t.parent = 'inbox_message' THEN nullif(s.message_days, 0)
                 ELSE nullif(s.outcome_days, 0) + 1 END AS days
     FROM source AS s CROSS JOIN unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t (parent)
 ), ruled AS (
     SELECT d.*, r.id AS source_id, coalesce(d.day + 1 + r.days <= (now() AT TIME ZONE 'UTC')::date, false) AS past,
-           coalesce(e.again_at, '-infinity') AS again_at
+           coalesce(e.again_at, '-infinity') AS again_at, r.deleted
     FROM day AS d
     LEFT JOIN rule AS r ON r.parent = d.parent AND coalesce(r.last >= d.day, true)
     LEFT JOIN partition_expiry AS e ON (e.partition, e.source_id) = (d.name, r.id)
     WHERE d.day < (now() AT TIME ZONE 'UTC')::date - 1
 ), expired AS (
     SELECT parent, name, day, attached, detaching,
-           bool_and(source_id IS NULL OR past AND (again_at <= now() OR again_at = 'infinity')) AS whole,
-           coalesce(array_agg(source_id) FILTER (WHERE past AND again_at <= now()), '{}') AS sources
-    FROM ruled GROUP BY parent, name, day, attached, detaching
+           bool_and(source_id IS NULL OR past AND free) AS whole,
+           coalesce(array_agg(source_id) FILTER (WHERE past AND again_at <= now()), '{}') AS sources,
+           CASE WHEN bool_and((past OR deleted) AND free) AND bool_or(past)
+                THEN array_agg(source_id) FILTER (WHERE NOT past) END AS deleted
+    FROM ruled CROSS JOIN LATERAL (SELECT again_at <= now() OR again_at = 'infinity') AS f (free)
+    GROUP BY parent, name, day, attached, detaching
 )
-SELECT parent, name, day, whole, sources, attached, detaching, NULL::bigint[] FROM expired
-WHERE whole OR sources <> '{}' OR NOT attached OR detaching
+SELECT parent, name, day, whole, sources, attached, detaching, NULL::bigint[], deleted FROM expired
+WHERE whole OR sources <> '{}' OR NOT attached OR detaching OR deleted IS NOT NULL
 ORDER BY parent <> 'inbox_message', day, parent`
 
 // ExpiredDays lists the daily partitions with expired rows: those of messages first, and oldest first.
 func (db *DB) ExpiredDays(ctx context.Context) ([]inbox.ExpiredDay, error) {
 	rows, _ := db.pool.Query(ctx, readExpiredDays, pg.Planned)
-	days, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.ExpiredDay])
+	listed, err := pgx.CollectRows(rows, pgx.RowToStructByPos[listedDay])
 	if err != nil {
 		return nil, fmt.Errorf("list expired partitions: %w", pg.MapError(err))
+	}
+	days := make([]inbox.ExpiredDay, 0, len(listed))
+	for _, day := range listed {
+		if err := db.releaseFromDeleted(ctx, &day); err != nil {
+			return nil, fmt.Errorf("look for deleted sources in %s: %w", day.Partition, pg.MapError(err))
+		}
+		if day.Whole || len(day.Sources) > 0 || !day.Attached || day.Detaching {
+			days = append(days, day.ExpiredDay)
+		}
 	}
 	return days, nil
 }
@@ -84,13 +97,15 @@ const (
 INSERT INTO kept
 SELECT r.*
 FROM (SELECT id FROM delivery WHERE id BETWEEN (SELECT min(id) FROM %[1]s) AND (SELECT max(id) FROM %[1]s)
+      UNION SELECT id FROM %[3]s AS k WHERE id BETWEEN (SELECT min(id) FROM %[1]s) AND (SELECT max(id) FROM %[1]s)
       UNION SELECT unnest(@keep::bigint[])) AS d
 CROSS JOIN LATERAL (SELECT * FROM %[1]s WHERE id = d.id OFFSET 0) AS r
 LIMIT %[2]d`
 
 	countRows = `
-SELECT count(*), count(*) FILTER (WHERE EXISTS (SELECT FROM delivery AS d WHERE d.id = r.id OFFSET 0))
-FROM (SELECT id FROM %s LIMIT %d) AS r`
+SELECT count(*), count(*) FILTER (WHERE EXISTS (SELECT FROM delivery AS d WHERE d.id = r.id OFFSET 0)
+                                     OR EXISTS (SELECT FROM %[3]s AS k WHERE k.id = r.id OFFSET 0))
+FROM (SELECT id FROM %[1]s LIMIT %[2]d) AS r`
 
 	markExpired = `
 INSERT INTO partition_expiry (partition, source_id, again_at)
@@ -159,7 +174,7 @@ const utcDay = "2006-01-02 00:00:00+00"
 func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error) {
 	partition := quoteName(day.Partition)
 	var rows int64
-	count := fmt.Sprintf(countRows, partition, inbox.MaxUnfinished+1)
+	count := fmt.Sprintf(countRows, partition, inbox.MaxUnfinished+1, keptIn(day))
 	if err := db.pool.QueryRow(ctx, count).Scan(&rows, &kept); err != nil || rows == kept {
 		return kept, err
 	}
@@ -170,7 +185,7 @@ func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, 
 		if _, err := tx.Exec(ctx, `CREATE TEMP TABLE kept (LIKE `+partition+`) ON COMMIT DROP`); err != nil {
 			return err
 		}
-		keep := fmt.Sprintf(keepUnfinished, partition, inbox.MaxUnfinished+1)
+		keep := fmt.Sprintf(keepUnfinished, partition, inbox.MaxUnfinished+1, keptIn(day))
 		tag, err := tx.Exec(ctx, keep, pg.Planned, pgx.StrictNamedArgs{"keep": day.Keep})
 		if kept = tag.RowsAffected(); err != nil {
 			return err
@@ -243,6 +258,7 @@ const (
 DELETE FROM %s AS r
 WHERE ` + inBlocks + ` AND source_id = ANY (@sources)
   AND NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = r.id OFFSET 0)
+  AND NOT EXISTS (SELECT FROM %s AS k WHERE k.id = r.id OFFSET 0)
   AND id <> ALL (coalesce(@keep::bigint[], '{}'))`
 )
 
@@ -266,7 +282,7 @@ func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.
 		if err := tx.QueryRow(ctx, fmt.Sprintf(countExpired, partition), pg.Planned, args).Scan(&past); err != nil {
 			return err
 		}
-		tag, err := tx.Exec(ctx, fmt.Sprintf(sweepDay, partition), pg.Planned, args)
+		tag, err := tx.Exec(ctx, fmt.Sprintf(sweepDay, partition, keptIn(day)), pg.Planned, args)
 		if err != nil {
 			return err
 		}

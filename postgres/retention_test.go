@@ -324,3 +324,69 @@ CREATE TABLE outcome_20200101 PARTITION OF results DEFAULT`)
 		t.Errorf("ExpiredDays = %+v, %v, want none", days, err)
 	}
 }
+
+// TestRetentionAfterAHandlerIsDeleted: its discarded messages can be replayed for a week, however old they are.
+func TestRetentionAfterAHandlerIsDeleted(t *testing.T) {
+	t.Parallel()
+	for name, otherDays := range map[string]int{"the day is removed": 30, "the day is swept": 0} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t)
+			f.Exec(t, `INSERT INTO source (name, provider, message_days, outcome_days, key_days) `+
+				`VALUES ('other', 'none', $1, $1, $1)`, otherDays)
+			f.ReadVersion(t)
+			f.MustInsert(t, f.NewMessage("taken"))
+			f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
+			f.MustInsert(t, f.NewMessage("waiting"))
+			f.Exec(t, `UPDATE handler SET deleted_at = now()`)
+			for _, step := range []struct {
+				days           int // since the deletion
+				message        string
+				outcomes, rows int64
+			}{{0, "waiting", 1, 1}, {6, "waiting", 1, 1}, {8, "", 1, 1}, {10, "", 0, 0}} {
+				f.Exec(t, `UPDATE kept_message SET discarded_at = now() - make_interval(days => $1)`, step.days)
+				if _, err := f.DiscardOrphans(t.Context(), 10); err != nil {
+					t.Fatal(err)
+				}
+				if step.days == 0 {
+					f.Age(t, 40)
+				}
+				f.Exec(t, `UPDATE partition_expiry SET again_at = now() WHERE again_at < 'infinity'`)
+				f.Retain(t)
+				outcomes, rows := f.Value(t, `SELECT count(*) FROM outcome`), f.Value(t, `SELECT count(*) FROM kept_message`)
+				if got := f.MessageIDs(t); got != step.message || outcomes != step.outcomes || rows != step.rows {
+					t.Fatalf("there are the messages %q, %d outcomes and %d marks, want %+v", got, outcomes, rows, step)
+				}
+				f.CheckClean(t)
+			}
+		})
+	}
+}
+
+// TestRetentionAfterASourceIsDeleted: one that kept its data for ever holds only the partitions with its rows.
+func TestRetentionAfterASourceIsDeleted(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	forever := f.NewMessage("forever")
+	forever.SourceID = f.Value(t, `INSERT INTO source (name, provider, message_days, outcome_days, key_days) `+
+		`VALUES ('archive', 'none', 0, 0, 0) RETURNING id`)
+	for _, m := range []inbox.Message{forever, f.NewMessage("later")} {
+		f.ReadVersion(t)
+		f.MustInsert(t, m)
+		f.MustRecord(t, storetest.Failed(f.MustClaim(t, 1)[0]))
+		f.Exec(t, `UPDATE delivery SET next_retry_time = now()`)
+		f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
+		f.Age(t, 40)
+	}
+	f.Retain(t) // sweeps the days, because the source still exists
+	f.Exec(t, `UPDATE source SET deleted_at = now() - interval '70 days' WHERE id = $1`, forever.SourceID)
+	f.Retain(t)
+	used := f.Value(t, `
+SELECT count(*) FROM (SELECT tableoid FROM inbox_message UNION SELECT tableoid FROM outcome
+                      UNION SELECT tableoid FROM attempt) AS used`)
+	if left := f.oldPartitions(t); f.MessageIDs(t) != "forever" || used != 3 || left != used {
+		t.Errorf("there are %q and %d old partitions, of which %d have rows; want forever, 3 and 3",
+			f.MessageIDs(t), left, used)
+	}
+	f.CheckClean(t)
+}

@@ -265,8 +265,9 @@ func (cmd *handlersDelete) Run(ctx context.Context, c *commandIO, api *client.Cl
 		}
 		discarded = "Unfinished deliveries that are discarded: " + count(unfinished) + "."
 	}
-	fmt.Fprintf(c.err, "%s To send them to a new handler, don't delete their source. Give the handler another name, "+
-		"and run:\n    inboxd replay --handler %s --status DISCARDED --to-handler NEW\n", discarded, cmd.Name)
+	fmt.Fprintf(c.err, "%s Their messages are kept for at least a week. To send them to a new handler, don't delete "+
+		"their source. Give the handler another name, and run:\n"+
+		"    inboxd replay --handler %s --status DISCARDED --to-handler NEW\n", discarded, cmd.Name)
 	return nil
 }
 
