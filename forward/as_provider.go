@@ -25,7 +25,7 @@ func (t *httpTarget) asProvider(
 		out, err = t.cfg.AsProvider.Ping(attempt)
 	}
 	if out == nil && err == nil {
-		out, err = t.cfg.AsProvider.Build(c.SourceID, m, attempt)
+		out, err = t.cfg.AsProvider.BuildDelivery(req.Context(), c, m, attempt)
 	}
 	if err != nil {
 		return nil, err

@@ -154,6 +154,7 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 	g.asProvider = &asprovider.Builder{
 		Sheets: g.catalog, Snapshot: g.snapshots.Current, Clock: g.snapshots.Now, PublicURL: g.cfg.Settings.PublicURL,
 		MaySend: func(reference string) bool { return referenceAllowed(g.cfg.Settings.CredentialRefs, reference) },
+		Backlogs: &asprovider.Backlogs{Conn: g.db.Pool(), Source: g.resolvedSource},
 	}
 	g.forwarder = forward.New(forward.Config{
 		Installation: g.installation, ConsoleURL: g.consoleURL, Notices: g.db, AsProvider: g.asProvider,
@@ -163,6 +164,15 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 	})
 	g.closers = append(g.closers, g.forwarder.Close)
 	return nil
+}
+
+// resolvedSource returns a source with usable secrets, even if it is deleted.
+func (g *Gateway) resolvedSource(ctx context.Context, id int64) (*inbox.Source, error) {
+	source, err := g.db.SourceByID(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return g.db.ResolveSource(source), nil
 }
 
 // openProcessor creates the processor. Without the role processor, it serves only the workers of pull handlers, and
@@ -261,7 +271,8 @@ func (g *Gateway) openLeader(context.Context) error {
 	}
 	g.components = append(g.components, upkeep.Run, func(ctx context.Context) error {
 		periodic.Lead(ctx, log, lead.Leading, nil, g.laneKeeper.Task(), orderbreak.Task(g.leaderDB.Pool()),
-			refused.Task(), retries.NewDB(g.leaderDB.Pool()).Task(g.snapshots.Current, g.wakeProcessors))
+			refused.Task(), asprovider.Task(db.Pool()),
+			retries.NewDB(g.leaderDB.Pool()).Task(g.snapshots.Current, g.wakeProcessors))
 		return nil
 	})
 	return nil

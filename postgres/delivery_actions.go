@@ -168,10 +168,10 @@ WITH ended AS (
     ORDER BY h.id, o.handler_id NULLS LAST, o.replay_no DESC
 ), replayed AS (
     INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, claim_seq, max_retry_count,
-                          replay_no, status, ordering_key, requested)
+                          replay_no, status, ordering_key, requested, replayed_at)
     SELECT @id, handler_id, @source, @received_at, CASE WHEN ordering_key IS NULL THEN now() ELSE 'infinity' END,
            claim_seq, max_retry_count, replay_no + 1,
-           CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key, @requested
+           CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key, @requested, now()
     FROM ended AS e
     WHERE NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = @id AND d.handler_id = e.handler_id)
     RETURNING *

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -137,6 +138,8 @@ func (db *DB) changeHandler(
 		before := slices.Clone(handler.Secrets)
 		was := auditHandler(handler, handler.SecretInfo, handler.Credentials)
 		known, had, wasURL, wasLatestOnly := handler.SecretInfo, handler.Credentials, handler.URL, handler.LatestOnly
+		former := db.ResolveHandler(handler)
+		former.Sources = slices.Clone(handler.Sources)
 		if refused = edit(handler, now); refused != nil {
 			return refused
 		}
@@ -181,6 +184,9 @@ func (db *DB) changeHandler(
 			return err
 		}
 		if err := subscribeToOwn(ctx, tx, handler.Sources); err != nil {
+			return err
+		}
+		if err := asprovider.NoteChangedHandler(ctx, tx, former, handler); err != nil {
 			return err
 		}
 		return pg.Audit(ctx, tx, by, pg.Change{

@@ -259,8 +259,9 @@ func (db *DB) HasSealedSecrets(ctx context.Context) (found bool, err error) {
 }
 
 const (
-	listSourceSecrets  = `SELECT id FROM source WHERE deleted_at IS NULL ORDER BY id`
-	lockSourceSecrets  = `SELECT name, secrets FROM source WHERE id = @id AND deleted_at IS NULL FOR UPDATE`
+	// A deleted source has secrets while they sign a backlog.
+	listSourceSecrets  = `SELECT id FROM source WHERE secrets <> '{}' ORDER BY id`
+	lockSourceSecrets  = `SELECT name, secrets FROM source WHERE id = @id FOR UPDATE`
 	writeSourceSecrets = `UPDATE source SET secrets = @secrets WHERE id = @id`
 
 	listAccess  = `SELECT id FROM source WHERE deleted_at IS NULL AND access_keys <> '{}' ORDER BY id`

@@ -122,6 +122,28 @@ func TestSecretsAreSealedAndSealedAgain(t *testing.T) {
 	}
 }
 
+func TestRekeyOfASecretThatSignsABacklog(t *testing.T) {
+	t.Parallel()
+	v, ctx := newVault(t), t.Context()
+	key := entries(t, "one", "two")
+	one := v.open(t, ring(t, key[0]))
+	source := &inbox.Source{Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"the text"}, APIKey: "an API key"}
+	handler := newHandler("books", "its own")
+	handler.AsProvider, handler.Sources = true, []string{"shop"}
+	err := errors.Join(one.CreateSource(ctx, storetest.Operator, source), one.CreateHandler(ctx, storetest.Operator, handler),
+		one.DeleteSource(ctx, storetest.Operator, "shop"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := v.open(t, ring(t, key[1], key[0])).Rekey(ctx, storetest.Operator); err != nil {
+		t.Fatal(err)
+	}
+	kept, err := v.open(t, ring(t, key[1])).SourceByID(ctx, source.ID)
+	if err != nil || len(kept.Secrets) != 1 || kept.Secrets[0].Reveal() != "the text" || kept.APIKey != "" {
+		t.Errorf("the deleted source = %+v, %v, want only its secret, under the new key", kept, err)
+	}
+}
+
 func TestSecretThatCantBeOpenedIsNoSecret(t *testing.T) {
 	t.Parallel()
 	v := newVault(t)

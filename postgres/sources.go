@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/pg"
 )
@@ -221,11 +222,17 @@ func databaseTime(ctx context.Context, tx pgx.Tx) (now time.Time, err error) {
 
 const deleteSource = `
 UPDATE source
-SET deleted_at = now(), enabled = false, secrets = '{}', secret_info = '[]', access_keys = '{}', access_info = '[]',
+SET deleted_at = now(), enabled = false, access_keys = '{}', access_info = '[]',
+    secrets = CASE WHEN @signs THEN secrets ELSE '{}' END,
+    secret_info = CASE WHEN @signs THEN secret_info ELSE '[]' END,
     credentials = NULL, queue = @queue, sealed_url = NULL, api_key = NULL, updated_at = now()
 WHERE id = @id`
 
-// DeleteSource marks a source as deleted, erases its secrets, and frees its name.
+var readSigningHandlers = `SELECT ` + handlerColumns + `
+WHERE as_provider AND sources && ARRAY [@name, '*'] AND deleted_at IS NULL ORDER BY id`
+
+// DeleteSource marks a source as deleted, erases its secrets, and frees its name. If a handler with as_provider may
+// have unfinished deliveries of it, the secrets that sign them stay, and the leader erases them later.
 func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, readSource+" FOR UPDATE", pgx.StrictNamedArgs{"name": name})
@@ -233,7 +240,19 @@ func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string) err
 		if err != nil {
 			return err
 		}
-		args := pgx.StrictNamedArgs{"id": source.ID, "queue": source.Queue} // already masked
+		rows, _ = tx.Query(ctx, readSigningHandlers, pgx.StrictNamedArgs{"name": name})
+		handlers, err := pgx.CollectRows(rows, db.scanHandler)
+		if err != nil {
+			return err
+		}
+		for i, h := range handlers {
+			handlers[i] = db.ResolveHandler(h)
+		}
+		signs, err := asprovider.NoteDeletedSource(ctx, tx, source, handlers)
+		if err != nil {
+			return err
+		}
+		args := pgx.StrictNamedArgs{"id": source.ID, "signs": signs, "queue": source.Queue} // already masked
 		if _, err := tx.Exec(ctx, deleteSource, args); err != nil {
 			return err
 		}

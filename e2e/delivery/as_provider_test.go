@@ -403,8 +403,15 @@ func TestAsProviderKeepsSignaturesFromOthers(t *testing.T) {
 		}
 	}
 
-	// The handler now belongs to team B, which may change its URL. The parked delivery must not be signed any more.
+	// The handler now belongs to team B. Its parked delivery is signed for the URL that it had, and for no other.
 	i.Expect(t, 0, "handlers change b-app --source "+theirs.source+" --retry")
+	if !isFresh(next()) {
+		t.Error("the delivery that was unfinished at the change has no fresh signature")
+	}
+	rig.Eventually(t, "it is parked again", func() bool {
+		return w.Count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED' AND requested`) == 1
+	})
+	i.Expect(t, 0, "handlers change b-app --to "+url+"/b --retry")
 	if got := next(); !strings.HasPrefix(got.Header.Get("Stripe-Signature"), "t=") || isFresh(got) {
 		t.Errorf("a former source's message has the signature %q, want the original", got.Header.Get("Stripe-Signature"))
 	}

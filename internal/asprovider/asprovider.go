@@ -4,6 +4,7 @@ package asprovider
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -32,6 +33,8 @@ type Builder struct {
 	// MaySend reports whether handlers may get the value of a reference. Without this limit, an admin could read any
 	// file of the instance. Nil allows none.
 	MaySend func(reference string) bool
+	// Backlogs lets handlers finish the deliveries of sources that they have lost. If it is nil, those aren't signed.
+	Backlogs *Backlogs
 
 	mu       sync.Mutex
 	snapshot *inbox.Snapshot         // to which signers belong; guarded by mu
@@ -67,6 +70,32 @@ func (b *Builder) Build(sourceID int64, m *inbox.Message, a Attempt) (*Request, 
 	if err != nil {
 		return nil, err
 	}
+	return b.build(source, signer, m, a)
+}
+
+// BuildDelivery is like Build, for a claimed delivery. It also signs the backlog of a source that the handler has lost.
+func (b *Builder) BuildDelivery(ctx context.Context, c inbox.Claim, m *inbox.Message, a Attempt) (*Request, error) {
+	if source := b.Snapshot().SourceByID(c.SourceID); b.Backlogs == nil ||
+		source != nil && a.Handler.SubscribesTo(source.Name) {
+		return b.Build(c.SourceID, m, a)
+	}
+	source, subscribed, err := b.Backlogs.former(ctx, a.Handler, c)
+	if err != nil {
+		return nil, err
+	}
+	if source == nil {
+		return b.Build(c.SourceID, m, a)
+	}
+	signer, err := b.signer(nil, source)
+	if err != nil {
+		return nil, err
+	}
+	a.Handler = subscribed
+	return b.build(source, signer, m, a)
+}
+
+func (b *Builder) build(source *inbox.Source, signer resign.Signer, m *inbox.Message, a Attempt) (*Request, error) {
+	var err error
 	r := &Request{Request: resign.Request{
 		URL: a.signedURL(), Query: appendQuery(a.URL.RawQuery, m.Headers.Query()), Header: a.Header, Body: m.Body,
 	}}
@@ -118,7 +147,8 @@ var whyUnsigned = map[resign.Kind]string{
 	resign.Token:      "only the provider can issue its tokens",
 }
 
-// signer returns the signer of a source, or nil if the source is nil or gets no webhooks.
+// signer returns the signer of a source, or nil if the source is nil or gets no webhooks. snapshot is nil if the source
+// is from none.
 func (b *Builder) signer(snapshot *inbox.Snapshot, source *inbox.Source) (resign.Signer, error) {
 	if source == nil || !source.TakesRequests() {
 		return nil, nil
@@ -126,19 +156,30 @@ func (b *Builder) signer(snapshot *inbox.Snapshot, source *inbox.Source) (resign
 	if source.SecretFault != "" {
 		return nil, fmt.Errorf("this instance can't use the secrets of the source %s: %s", source.Name, source.SecretFault)
 	}
+	if snapshot == nil {
+		return b.newSigner(source)
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.snapshot != snapshot {
 		b.snapshot, b.signers = snapshot, make(map[int64]resign.Signer)
 	}
 	if b.signers[source.ID] == nil {
-		signer, err := b.Sheets.Resigner(source)
+		signer, err := b.newSigner(source)
 		if err != nil {
-			return nil, fmt.Errorf("this instance can't use the source %s: %w", source.Name, err)
+			return nil, err
 		}
 		b.signers[source.ID] = signer
 	}
 	return b.signers[source.ID], nil
+}
+
+func (b *Builder) newSigner(source *inbox.Source) (resign.Signer, error) {
+	signer, err := b.Sheets.Resigner(source)
+	if err != nil {
+		return nil, fmt.Errorf("this instance can't use the source %s: %w", source.Name, err)
+	}
+	return signer, nil
 }
 
 func (a *Attempt) signedURL() string {

@@ -255,10 +255,10 @@ WITH chosen AS (
       AND NOT EXISTS (SELECT FROM delivery AS d WHERE (d.id, d.handler_id) = (c.id, c.handler_id) OFFSET 0)
 ), moved AS (
     INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, claim_seq, max_retry_count,
-                          replay_no, status, ordering_key, requested, tenant)
+                          replay_no, status, ordering_key, requested, tenant, replayed_at)
     SELECT id, handler_id, source_id, received_at, CASE WHEN ordering_key IS NULL THEN now() ELSE 'infinity' END,
            claim_seq, max_retry_count, replay_no + 1,
-           CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key, requested, tenant
+           CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key, requested, tenant, now()
     FROM ended
     RETURNING *
 )` + linkMoved + `, audited AS (

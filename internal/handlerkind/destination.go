@@ -1,0 +1,79 @@
+package handlerkind
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// Destination returns a hash of where a handler's requests go, and for which URL they are signed. The passwords and
+// tokens in the URL are left out, so that they can be replaced.
+func Destination(h *inbox.Handler) []byte {
+	host := ""
+	if h.Credentials != nil {
+		for _, header := range h.Credentials.Headers {
+			if strings.EqualFold(header.Name, "Host") {
+				host = header.Value.Reveal()
+			}
+		}
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", inbox.MaskURL(wholeURL(h), nil), host, h.SignedURL))
+	return sum[:]
+}
+
+func wholeURL(h *inbox.Handler) string { return cmp.Or(h.SecretURL.Reveal(), h.URL) }
+
+// Twins finds the handlers that send the same messages to the same URL, as after a handler was renamed in a file. It
+// maps each such handler's name to that of another. A paused handler has no twin.
+func Twins(handlers []*inbox.Handler) map[string]string {
+	byURL := make(map[string][]*inbox.Handler)
+	for _, h := range handlers {
+		if url := wholeURL(h); url != "" && !h.Paused {
+			byURL[url] = append(byURL[url], h)
+		}
+	}
+	twins := make(map[string]string)
+	for _, sharing := range byURL {
+		if len(sharing) > 1 {
+			findTwins(sharing, twins)
+		}
+	}
+	return twins
+}
+
+// subscription is one source and one type of a handler, with the settings that can tell its messages from another's.
+type subscription struct {
+	source, messageType, expression, transform string
+	incidents                                  bool
+}
+
+// findTwins uses an index, because thousands of handlers may share a URL.
+func findTwins(handlers []*inbox.Handler, twins map[string]string) {
+	each := func(do func(*inbox.Handler, subscription)) {
+		for _, h := range handlers {
+			for _, source := range h.Sources {
+				for _, messageType := range h.MessageTypes {
+					do(h, subscription{source, messageType, h.Expression, h.Transform, h.Incidents})
+				}
+			}
+		}
+	}
+	first := make(map[subscription]*inbox.Handler, len(handlers))
+	each(func(h *inbox.Handler, s subscription) { first[s] = cmp.Or(first[s], h) })
+	each(func(h *inbox.Handler, s subscription) {
+		sources, types := []string{s.source, "*"}, []string{s.messageType, "*"}
+		if s.source == inbox.OwnSource { // it matches only by name
+			sources = sources[:1]
+		}
+		for _, s.source = range sources {
+			for _, s.messageType = range types {
+				if other := first[s]; other != nil && other != h && other.Credentials.Equal(h.Credentials) {
+					twins[h.Name], twins[other.Name] = cmp.Or(twins[h.Name], other.Name), cmp.Or(twins[other.Name], h.Name)
+				}
+			}
+		}
+	})
+}
