@@ -170,7 +170,7 @@ type applier struct {
 	mayCompare bool     // a dry run may compare secrets in plain text with the stored ones
 	compared   []string // the sources and handlers for which it did
 
-	disclosed []string // the current entry's warnings that a handler gets a password
+	warnings []string // about the current entry's change
 
 	declared map[inbox.Object]string // the path of each valid name in the request, such as "sources[2]"
 	result   Applied
@@ -191,7 +191,7 @@ func newApplier(c Config, store ApplyStore, in *ApplyRequest, probes *brokerProb
 		store: store, entry: entry, in: in, declared: make(map[inbox.Object]string),
 		result: Applied{Changes: []AppliedChange{}, MissingSecrets: []MissingSecrets{}, Notes: []FieldError{}},
 	}
-	a.api = &server{cfg: c, disclosed: &a.disclosed}
+	a.api = &server{cfg: c, warnings: &a.warnings}
 	return a
 }
 
@@ -241,9 +241,9 @@ func applyEach[T any](
 			for _, warning := range typelist.Warnings(trimTypes(&in)) {
 				a.note(path, "%s", warning)
 			}
-			a.disclosed = nil
+			a.warnings = nil
 			err = apply(ctx, path, &in)
-			for _, warning := range a.disclosed {
+			for _, warning := range a.warnings {
 				a.note(path, "%s", warning)
 			}
 		}

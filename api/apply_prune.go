@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/affected"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 )
 
 // ownerOf returns the owner as it is stored. That of a team's token includes the token's scope. So teams whose files
@@ -68,12 +70,32 @@ func (a *applier) settleOwnership(ctx context.Context, owners map[inbox.Object]s
 		for _, object := range omitted {
 			a.note("", "The %s was applied before and is no longer listed. --prune deletes it.", object)
 		}
+		a.noteTwins(ctx, handlers, nil)
 		return nil
 	}
 	if len(others) > 0 {
 		a.note("", "Only entries of the owner %q are pruned. Other owners keep theirs: %s.", owner, countsText(others))
 	}
+	a.noteTwins(ctx, handlers, omitted)
 	return a.prune(ctx, omitted, handlers)
+}
+
+// noteTwins reports the handlers that aren't listed and stay, although a listed one sends their messages too.
+func (a *applier) noteTwins(ctx context.Context, handlers []*inbox.Handler, pruned []inbox.Object) {
+	object := func(name string) inbox.Object { return inbox.Object{Kind: inbox.KindHandler, Name: name} }
+	isPruned := make(map[inbox.Object]bool, len(pruned))
+	for _, o := range pruned {
+		isPruned[o] = true
+	}
+	twins := handlerkind.Twins(slices.DeleteFunc(slices.Clone(handlers), func(h *inbox.Handler) bool {
+		return isPruned[object(h.Name)] || !scope(ctx).Handler(h.Name)
+	}))
+	for _, name := range slices.Sorted(maps.Keys(twins)) {
+		if path := a.declared[object(twins[name])]; path != "" && a.declared[object(name)] == "" {
+			a.note(path, "Each of its messages arrives twice, because the handler %s, which isn't listed, sends it to "+
+				"the same URL.", name)
+		}
+	}
 }
 
 func inScope(s inbox.Scope, object inbox.Object) bool {
@@ -127,6 +149,11 @@ func (a *applier) prune(ctx context.Context, objects []inbox.Object, handlers []
 			_, err = a.api.DeleteHandler(ctx, DeleteHandlerRequestObject{Name: object.Name})
 		} else {
 			a.checkSubscribers(ctx, object.Name, slices.DeleteFunc(subscribers[object.Name], isPruned))
+			if pool := a.api.pool(); pool != nil {
+				for _, warning := range affected.ByDeletedSource(ctx, pool, within(ctx), id) {
+					a.note("", "%s", warning)
+				}
+			}
 			_, err = a.api.DeleteSource(ctx, DeleteSourceRequestObject{Name: object.Name})
 		}
 		if e := toAPIError(err); err != nil && problems[e.kind].status < 500 {

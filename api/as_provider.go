@@ -65,13 +65,18 @@ func (s *server) visibleSources(ctx context.Context) []*inbox.Source {
 	})
 }
 
-// appsNeedSecret warns after a rotation that the apps behind handlers with as_provider check the source's secret too.
-func (s *server) appsNeedSecret(ctx context.Context, source *inbox.Source, overlap time.Duration) (warnings []string) {
+// signsWithSecret reports whether the apps behind handlers with as_provider check the source's secret.
+func (s *server) signsWithSecret(source *inbox.Source) bool {
 	if s.cfg.AsProvider == nil {
-		return nil
+		return false
 	}
 	scheme, _ := s.cfg.AsProvider.Sheets.ResignScheme(source)
-	if scheme.Kind != resign.SharedSecret && scheme.Kind != resign.PlainSecret {
+	return scheme.Kind == resign.SharedSecret || scheme.Kind == resign.PlainSecret
+}
+
+// appsNeedSecret warns after a rotation that the apps behind handlers with as_provider check the source's secret too.
+func (s *server) appsNeedSecret(ctx context.Context, source *inbox.Source, overlap time.Duration) (warnings []string) {
+	if !s.signsWithSecret(source) {
 		return nil
 	}
 	when := "now"

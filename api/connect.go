@@ -56,7 +56,7 @@ func (s *server) ConnectProvider(
 	if path := inbox.SourcePath(source.Name) + "/" + c.pathToken; c.pathToken != "" && !dryRun {
 		made.Source.URL = new(cmp.Or(source.URL(s.cfg.PublicURL, path, ""), path))
 	}
-	made.Warnings = append(a.disclosed, made.Warnings...)
+	made.Warnings = append(a.warnings, made.Warnings...)
 	return ConnectProvider200JSONResponse(made), nil
 }
 

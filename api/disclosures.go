@@ -10,11 +10,7 @@ import (
 // newDisclosures returns the warnings of asprovider.Builder.Disclosures that a change has added. Every operation that
 // can give a handler a source's password calls it.
 func (s *server) newDisclosures(before, after []string) []string {
-	added := slices.DeleteFunc(after, func(warning string) bool { return slices.Contains(before, warning) })
-	if s.disclosed != nil {
-		*s.disclosed = append(*s.disclosed, added...)
-	}
-	return added
+	return s.passOn(slices.DeleteFunc(after, func(warning string) bool { return slices.Contains(before, warning) }))
 }
 
 // sourceDisclosures is newDisclosures for a change of a source. A handler keeps its grant while the source uses

@@ -146,8 +146,12 @@ func (s *server) ChangeHandler(
 	if err != nil {
 		return nil, err
 	}
-	var disclosed []string // before the change
+	var (
+		before    inbox.Handler
+		disclosed []string // before the change
+	)
 	h, err := s.cfg.Store.ChangeHandler(ctx, actor(ctx), request.Name, func(h *inbox.Handler) error {
+		before = *h
 		// Check the current sources too, because their existing deliveries will go to the new URL.
 		if err := checkSubscriptions(scope(ctx), slices.Concat(h.Sources, in.Sources)); err != nil {
 			return err
@@ -197,6 +201,7 @@ func (s *server) ChangeHandler(
 	s.reload(ctx)
 	shown := s.showOneHandler(ctx, h, false)
 	shown.Warnings = append(shown.Warnings, s.newDisclosures(disclosed, s.cfg.AsProvider.Disclosures(h, sources...))...)
+	shown.Warnings = append(shown.Warnings, s.handlerEffects(ctx, &before, h)...)
 	return ChangeHandler200JSONResponse(shown), nil
 }
 

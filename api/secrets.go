@@ -62,9 +62,13 @@ func (s *server) RotateSourceSecret(
 	}
 	overlap := duration(or(in.Overlap, defaultOverlap))
 	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
-	var warnings []string
+	var (
+		before   inbox.Source
+		warnings []string
+	)
 	source, err := s.changeSourceSecrets(ctx, by, inbox.SourceSecretRotate, request.Name,
 		func(source *inbox.Source, now time.Time) error {
+			before, before.Secrets = *source, slices.Clone(source.Secrets)
 			warnings = rotationWarnings(source, inbox.Secret(*in.Secret), overlap)
 			source.Secrets, source.SecretInfo = inbox.RotateSecrets(source.Secrets, source.SecretInfo,
 				inbox.Secret(*in.Secret), now, overlap)
@@ -73,7 +77,7 @@ func (s *server) RotateSourceSecret(
 	if err != nil {
 		return nil, err
 	}
-	warnings = append(warnings, s.appsNeedSecret(ctx, source, overlap)...)
+	warnings = slices.Concat(warnings, s.appsNeedSecret(ctx, source, overlap), s.sourceEffects(ctx, &before, source))
 	return RotateSourceSecret200JSONResponse{Items: s.showSourceSecrets(source), Warnings: warnings}, nil
 }
 

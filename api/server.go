@@ -138,8 +138,8 @@ type server struct {
 	listenerPolls streamCounter
 	pollBytes     *budget.Budget // shared by the polls of workers and listeners
 
-	// disclosed collects the results of newDisclosures for an applier, which drops the responses. It is nil otherwise.
-	disclosed *[]string
+	// warnings collects the warnings about a change for an applier, which drops the responses. It is nil otherwise.
+	warnings *[]string
 }
 
 // New returns the HTTP handler of the operators' API. It serves the operations of openapi.yaml under /api/v1, the

@@ -229,7 +229,8 @@ func (s *server) changeSource(
 	}
 	s.reload(ctx)
 	shown := s.sourcesWithHealth(ctx, source)[0]
-	shown.Warnings = append(shown.Warnings, s.sourceDisclosures(ctx, &before, source)...)
+	shown.Warnings = slices.Concat(
+		shown.Warnings, s.sourceDisclosures(ctx, &before, source), s.sourceEffects(ctx, &before, source))
 	return ChangeSource200JSONResponse(shown), nil
 }
 

@@ -5,7 +5,6 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/outboxreader"
-	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // Tasks gives access to the tasks in a service's outbox.
@@ -107,13 +106,12 @@ func (s *server) changeTask(
 
 // enableOutbox lets a source read an outbox although it has seen another installation there.
 func (s *server) enableOutbox(ctx context.Context, name string) error {
-	db, ok := s.cfg.Store.(interface{ Pool() pg.Pool })
-	if !ok {
+	if s.pool() == nil {
 		return nil
 	}
 	source, err := s.cfg.Store.Source(ctx, name)
 	if err != nil || source.Kind() != inbox.SourceOutbox {
 		return err
 	}
-	return outboxreader.Enable(ctx, db.Pool(), source.ID)
+	return outboxreader.Enable(ctx, s.pool(), source.ID)
 }

@@ -228,6 +228,18 @@ func (v *verdict) handlerLimited(h *inbox.Handler, l tally.Limit) {
 			makeFaster+" The limit rises again as requests are answered in time.")
 }
 
+// sentTwice reports a handler whose messages another one sends to the same URL. The app may tell the two apart, so it
+// is a note. It has no action, because only a person knows which of them should go.
+func (v *verdict) sentTwice(h *inbox.Handler, twin string) {
+	if twin != "" {
+		v.advise(severityNote, "sent_twice",
+			"Messages arrive twice, because the handlers "+h.Name+" and "+twin+" send them to the same URL",
+			"That happens if a handler is renamed in a file and applied without --prune. Delete the one that you don't "+
+				"need. That discards its unfinished deliveries, so let those from before the other's creation finish first.",
+		).addCommand("inboxd handlers delete HANDLER")
+	}
+}
+
 func (v *verdict) tenantsWait(h *inbox.Handler, m *handlerVitals) {
 	f := v.report(severityWarning, "tenant_waiting",
 		fmt.Sprintf("A tenant of the handler %s has waited for %s", h.Name, rounded(v.now.Sub(m.OldestDue))),

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/kafkagroup"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -41,15 +42,16 @@ func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 			all = append(all, v.end())
 		}
 	}
-	for _, h := range j.Handlers {
-		if within.Handler(h.ID) {
-			*v = j.begin(inbox.Subject{HandlerID: h.ID}, h.Name)
-			*measured = handlers.of(h)
-			v.Verdict = health.Handler(h, &measured.HandlerFacts, v.now, v.before)
-			v.handler(h, measured)
-			v.expiredSignatures(h, measured, j.Secrets)
-			all = append(all, v.end())
-		}
+	visible := slices.DeleteFunc(slices.Clone(j.Handlers), func(h *inbox.Handler) bool { return !within.Handler(h.ID) })
+	twins := handlerkind.Twins(visible)
+	for _, h := range visible {
+		*v = j.begin(inbox.Subject{HandlerID: h.ID}, h.Name)
+		*measured = handlers.of(h)
+		v.Verdict = health.Handler(h, &measured.HandlerFacts, v.now, v.before)
+		v.handler(h, measured)
+		v.expiredSignatures(h, measured, j.Secrets)
+		v.sentTwice(h, twins[h.Name])
+		all = append(all, v.end())
 	}
 	return all
 }

@@ -158,9 +158,15 @@ type retireSecret struct {
 
 type sourceSecretsRetire struct{ retireSecret }
 
-func (cmd *sourceSecretsRetire) Run(ctx context.Context, api *client.Client) error {
-	_, err := client.Read[struct{}](api.RetireSourceSecret(ctx, cmd.Name, cmd.ID))
-	return err
+func (cmd *sourceSecretsRetire) Run(ctx context.Context, c *commandIO, api *client.Client) error {
+	if _, err := client.Read[struct{}](api.RetireSourceSecret(ctx, cmd.Name, cmd.ID)); err != nil {
+		return err
+	}
+	for _, name := range signingBacklogs(ctx, api, cmd.Name) {
+		fmt.Fprintf(c.err, "The handler %s has unfinished deliveries from the source. They are now signed with its "+
+			"remaining secret, so the app must have that one.\n", name)
+	}
+	return nil
 }
 
 type handlerSecretsList struct{ secretListCommand }

@@ -418,10 +418,15 @@ type sourcesDelete struct {
 }
 
 func (cmd *sourcesDelete) Run(ctx context.Context, c *commandIO, api *client.Client) error {
+	handlers := signingBacklogs(ctx, api, cmd.Name)
 	if _, err := client.Read[struct{}](api.DeleteSource(ctx, cmd.Name)); err != nil {
 		return err
 	}
 	fmt.Fprintln(c.err, "Its messages are kept, but a handler of a new source with this name won't get them.")
+	for _, name := range handlers {
+		fmt.Fprintf(c.err, "The handler %s has unfinished deliveries from it, so it keeps its secret until they have "+
+			"finished. They are signed as long as the handler's URL stays the same, but later replays aren't.\n", name)
+	}
 	return nil
 }
 

@@ -133,7 +133,8 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
               : backlog(s).count === 0
                 ? ''
                 : `Its backlog of ${count(backlog(s))} is discarded. `) +
-            'The messages are kept, and you can replay them to another handler while their source exists.'
+            'Discarded messages are kept for at least a week. ' +
+            'You can replay them to another handler while their source exists.'
           }
         />
       ) : null}

@@ -9,6 +9,9 @@ import { useProvider, Warnings } from './provider'
 import { Overlap, SecretField, SecretList } from './secrets'
 import type { Me } from './signin'
 
+const signsBacklog =
+  'Handlers that send as the provider use only valid secrets, also for unfinished deliveries, so their apps need one.'
+
 interface ReplaceProps {
   source: string
   close: () => void
@@ -36,7 +39,7 @@ export function ReplaceSecret({ source, wrong = false, close, done }: ReplacePro
         done()
       }}
     >
-      <p>The new secret is valid on every instance within a second.</p>
+      <p>The new secret is valid on every instance within a second. {signsBacklog}</p>
       <Warnings items={ending > 1 ? [warning] : []} />
       <Field label="New secret" hint="as the provider shows it">
         <SecretField long={long} />
@@ -93,7 +96,7 @@ export function SourceSecrets({
         list={list}
         me={me}
         details
-        warning="Requests signed with this secret will be refused."
+        warning={`Requests signed with this secret will be refused. ${signsBacklog}`}
         retire={secret => call('delete', '/sources/{name}/secrets/{secret}', { path: { name, secret } }).then(changed)}
       />
     </Section>

@@ -4,6 +4,7 @@ import { call, parseNumber, parseObject, type Schemas } from './api'
 import { splitList } from './lib/form'
 import { type Change, type Setting, SettingsSection } from './lib/settings'
 import { Fact } from './lib/table'
+import { useChangeWarnings } from './provider'
 import type { Me } from './signin'
 import { LookupFacts } from './source-lookup'
 import { typesFromText, typesToText } from './subscription'
@@ -136,6 +137,7 @@ interface Props {
 
 export function SourceSettings({ source: s, provider, me, done }: Props): JSX.Element {
   const settings = settingsOf(s, provider)
+  const [warnings, showWarnings] = useChangeWarnings(s)
   const values = {
     ...Object.fromEntries(settings.map(({ field }) => [field, String(s[field as keyof Source] ?? '')])),
     variant: s.variant || provider?.unnamed || provider?.default || '',
@@ -155,7 +157,9 @@ export function SourceSettings({ source: s, provider, me, done }: Props): JSX.El
       else if (field === 'enabled' || field === 'ignore_different_bodies') body[field] = text === 'true'
       else body[field] = typeof s[field as keyof Source] === 'number' ? parseNumber(label, text) : text
     }
-    await call('patch', '/sources/{name}', { path: { name: s.name }, body: body as Schemas['SourceChange'] })
+    showWarnings(
+      await call('patch', '/sources/{name}', { path: { name: s.name }, body: body as Schemas['SourceChange'] })
+    )
     done()
   }
   const suggested = provider?.variants.find(v => v.name === values.variant)?.lookup_keys ?? []
@@ -171,13 +175,16 @@ export function SourceSettings({ source: s, provider, me, done }: Props): JSX.El
     </>
   )
   return (
-    <SettingsSection
-      settings={settings}
-      values={values}
-      effective={{ ...s.effective, public_url: s.public_url || s.url }}
-      editable={me.may('admin')}
-      save={save}
-      moreFacts={moreFacts}
-    />
+    <>
+      {warnings}
+      <SettingsSection
+        settings={settings}
+        values={values}
+        effective={{ ...s.effective, public_url: s.public_url || s.url }}
+        editable={me.may('admin')}
+        save={save}
+        moreFacts={moreFacts}
+      />
+    </>
   )
 }

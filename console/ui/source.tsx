@@ -126,7 +126,8 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
             (requests
               ? 'The provider will get 404 responses, and may drop its events.'
               : 'inboxd stops reading from it.') +
-            ' Stored messages are kept and still delivered, but a handler of a new source won’t get them.'
+            ' Stored messages are kept and still delivered, but a handler of a new source won’t get them.' +
+            (requests ? ' Its secret stays only while it signs unfinished deliveries as the provider.' : '')
           }
         />
       ) : null}
