@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/handlerkind"
@@ -19,11 +20,11 @@ var ownSource = &inbox.Source{Name: inbox.OwnSource}
 // openAlarm lets the instance report an outage of the database to the handlers of its latest snapshot.
 func (g *Gateway) openAlarm(context.Context) error {
 	if g.reporter != nil {
-		alarm := &health.Alarm{
+		g.alarm = &health.Alarm{
 			Instance: g.owner, Failure: g.reporter.DatabaseFailure, Fate: g.fateOfRequests, Clock: g.snapshots.Now,
-			Handlers: g.alarmHandlers, Send: g.sendUnstored,
+			Handlers: g.alarmHandlers, Send: g.sendUnstored, Predecessor: g.reporter.Predecessor,
 		}
-		g.tasks = append(g.tasks, alarm.Task())
+		g.tasks = append(g.tasks, g.alarm.Task())
 	}
 	return nil
 }
@@ -59,14 +60,24 @@ func (g *Gateway) alarmHandlers(n inbox.Notice) []*inbox.Handler {
 	}
 	snapshot := g.snapshots.Current()
 	return slices.DeleteFunc(slices.Clone(snapshot.Handlers), func(h *inbox.Handler) bool {
-		kind := handlerkind.Of(h)
-		overHTTP := kind == handlerkind.Alert || kind == handlerkind.HTTP
-		if !overHTTP || !h.SubscribesTo(inbox.OwnSource) || h.Paused || h.SecretFault != "" {
+		if !isOverHTTP(h) || !h.SubscribesTo(inbox.OwnSource) || h.Paused || h.SecretFault != "" {
 			return true
 		}
 		m := alarmMessage(h, n)
 		answer, asked := inbox.Ask(snapshot.Expressions, ownSource, m, []*inbox.Handler{h})[h.ID]
 		return !h.Subscribes(inbox.OwnSource, m.MessageType) || asked && !answer.Yes
+	})
+}
+
+func isOverHTTP(h *inbox.Handler) bool {
+	kind := handlerkind.Of(h)
+	return kind == handlerkind.Alert || kind == handlerkind.HTTP
+}
+
+// alarmReachedAll implements health.WatcherConfig.Told. The alarm can't reach a queue, a function or a pull handler.
+func (g *Gateway) alarmReachedAll(at time.Time) bool {
+	return g.alarm.Told(at) && !slices.ContainsFunc(g.snapshots.Current().Handlers, func(h *inbox.Handler) bool {
+		return h.Incidents && h.SubscribesTo(inbox.OwnSource) && !isOverHTTP(h)
 	})
 }
 

@@ -95,6 +95,7 @@ type Gateway struct {
 	dialer     *egress.Dialer // to handlers
 	forwarder  *forward.Forwarder
 	asProvider *asprovider.Builder
+	alarm      *health.Alarm // nil on a read-only instance
 	failures   *ingest.Failures
 
 	listTransport http.RoundTripper // to providers' event lists

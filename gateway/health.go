@@ -58,7 +58,7 @@ func (g *Gateway) report(ctx context.Context) (stop func()) {
 func (g *Gateway) watcherConfig(leading func() bool) health.WatcherConfig {
 	return health.WatcherConfig{
 		Store: g.incidents, Tell: g.leaderDB.Tell, Snapshot: g.snapshots.Current, Leading: g.whileActive(leading),
-		Clock: g.snapshots.Now, Note: g.reporter.Note, Logger: g.cfg.Log,
+		Clock: g.snapshots.Now, Note: g.reporter.Note, Logger: g.cfg.Log, Told: g.alarmReachedAll,
 		Problems: func() []health.Problem { return g.reporter.Problems(g.snapshots.Current()) },
 	}
 }

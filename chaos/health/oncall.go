@@ -27,6 +27,7 @@ type oncall struct {
 	alerts     []judge.Alert
 	heartbeats []judge.Time
 	malformed  []string
+	alarmed    bool // an unstored alarm has arrived since the installation's last incident opened
 }
 
 type notice struct{ ID, Type, Incident, Severity, Source, Handler, Text string }
@@ -62,6 +63,7 @@ func (o *oncall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.alarmed = o.alarmed || n.Incident == unstoredIncident && changes[n.Type] == judge.Opened
 	if o.seen[n.ID] || slices.Contains(events, n.Type) || n.Incident == unstoredIncident {
 		return
 	}
@@ -71,6 +73,9 @@ func (o *oncall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a := judge.Alert{
 		Number: number, At: o.now(), Change: change, Incident: n.Incident, Severity: severities[n.Severity],
 		Subject: judge.Subject{Source: n.Source, Handler: n.Handler}, Text: n.Text,
+	}
+	if change == judge.Opened && a.Subject == (judge.Subject{}) {
+		a.FollowsAlarm, o.alarmed = o.alarmed, false
 	}
 	if added := newFindings.FindStringSubmatch(n.Text); added != nil {
 		a.Findings = strings.Split(added[1], ", ")

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -25,6 +26,8 @@ DO $$ DECLARE name text; BEGIN
         EXECUTE format('CREATE TRIGGER disk_full BEFORE INSERT OR UPDATE ON %I EXECUTE FUNCTION disk_full()', name);
     END LOOP;
 END $$`
+
+var storedOpening = regexp.MustCompile(`\{"id":"incident\.opened/\d+/.*?"severity":"\w+"`)
 
 // TestAlarm: handlers hear of a failing database before its repair, from both instances. Each case takes a minute.
 func TestAlarm(t *testing.T) {
@@ -97,10 +100,51 @@ func TestAlarm(t *testing.T) {
 			rig.Eventually(t, "a handler without incidents hears of the repair", func() bool {
 				return strings.Contains(former.String(), `"type":"database.repaired"`)
 			})
+			var stored []string
+			rig.Eventually(t, "the stored incident follows", func() bool {
+				stored = storedOpening.FindStringSubmatch(plain.String())
+				return stored != nil || name == "full" // the instances could still use the database, so none opens
+			})
+			if stored != nil && !strings.Contains(stored[0], `"severity":"warning"`) {
+				t.Errorf("after the repair, a second critical alert opens: %s", stored[0])
+			}
 			if strings.Contains(former.String(), "incident") || strings.Contains(filtered.String(), `"database"`) {
 				t.Errorf("handlers got what they didn't ask for: %s %s", former.String(), filtered.String())
 			}
 		})
+	}
+}
+
+// TestAlarmEndsAfterARestart: the instance that has raised the alarm is gone when the database returns.
+func TestAlarmEndsAfterARestart(t *testing.T) {
+	t.Parallel()
+	w, chat, pager := rig.NewWorld(t), alerttest.New(t, "slack"), alerttest.New(t, "pagerduty")
+	role := "alarm_" + strings.ToLower(rand.Text())
+	w.Exec(t, `CREATE ROLE `+role+` LOGIN PASSWORD 'alarm' IN ROLE `+w.Pool.Config().ConnConfig.User)
+	own, err := url.Parse(w.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	own.User = url.UserPassword(role, "alarm")
+	i := w.Start(t, func(c *gateway.Config) { c.DatabaseURL = own.String() })
+	const create = "handlers create --source inboxd --incidents "
+	i.Expect(t, 0, create+"chat --format slack --to-file "+rig.TempFile(t, chat.URL))
+	i.Expect(t, 0, create+"pager --format pagerduty --to-file "+rig.TempFile(t, pager.URL))
+	w.Exec(t, `ALTER ROLE `+role+` CONNECTION LIMIT 0`)
+	w.Exec(t, `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = $1`, role)
+	rig.Eventually(t, "the alert opens", func() bool { return pager.OpenIncidents() == 1 })
+	if err := i.Stop(); err != nil {
+		t.Fatal(err)
+	}
+
+	w.Start(t)
+	rig.Eventually(t, "the alert is resolved", func() bool {
+		return slices.ContainsFunc(pager.Shown(), func(s alerttest.Shown) bool {
+			return s.Action == "resolve" && strings.HasSuffix(s.Key, "database/critical")
+		})
+	})
+	if slices.ContainsFunc(chat.Shown(), func(s alerttest.Shown) bool { return strings.Contains(s.Text, "can write") }) {
+		t.Error("the chat hears of a repair, although the new instance can't tell an outage from a crash")
 	}
 }
 

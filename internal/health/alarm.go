@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -24,11 +25,24 @@ type Alarm struct {
 	Handlers func(inbox.Notice) []*inbox.Handler // that subscribe to the notice
 	// Send returns nil if the notice needs no further attempt. number stands in for the number of a stored message.
 	Send func(ctx context.Context, h *inbox.Handler, number int64, n inbox.Notice) error
+	// Predecessor is Reporter.Predecessor. An instance that has stopped during an outage can't end its own alarm.
+	Predecessor func() (stoppedAt time.Time, sawOutage, known bool)
+
+	toldAt    atomic.Pointer[time.Time] // when an alarm last lasted that all its handlers had got; nil if none has
+	inherited bool                      // the predecessor has been considered
+	onlyPaged bool                      // the notice is only for the handlers at which an alert stays open
 
 	notice inbox.Notice   // the latest; zero if none is owed
 	number int64          // of that notice
 	told   map[int64]bool // the handlers that have got it
 	since  time.Time      // the start of its outage
+}
+
+// Told reports whether all its handlers have got the alarm of an outage that still lasted at the given time. It is
+// safe for concurrent use.
+func (a *Alarm) Told(at time.Time) bool {
+	toldAt := a.toldAt.Load()
+	return toldAt != nil && !toldAt.Before(at)
 }
 
 const (
@@ -57,16 +71,34 @@ func (a *Alarm) follow() {
 		a.replace(inbox.NoticeIncidentOpened, 0, fmt.Sprintf("%sThe instance %s hasn't been able to write to the "+
 			"database since %s: %s.", a.Fate(), a.Instance, formatTime(f.Since), f.Error))
 	case open && !failing:
-		a.replace(inbox.NoticeIncidentClosed, 1, fmt.Sprintf("The instance %s can write to the database again, after "+
-			"a failure that began at %s.", a.Instance, formatTime(a.since)))
+		a.inherited = true
+		a.close()
+	case !open && !failing && !a.inherited:
+		a.inherit()
 	case !open && a.Clock().Sub(a.notice.At) > resolveFor:
 		a.notice = inbox.Notice{}
 	}
 }
 
+func (a *Alarm) close() {
+	a.replace(inbox.NoticeIncidentClosed, 1, fmt.Sprintf("The instance %s can write to the database again, after "+
+		"a failure that began at %s.", a.Instance, formatTime(a.since)))
+}
+
+// inherit ends the alarm that an earlier instance may have raised. If this instance hasn't seen the outage, the other
+// may just have crashed. Then only PagerDuty is told, which ignores the end of an alert that it doesn't have.
+func (a *Alarm) inherit() {
+	stoppedAt, sawOutage, known := a.Predecessor()
+	if a.inherited = known; !stoppedAt.IsZero() {
+		a.since = stoppedAt
+		a.close()
+		a.onlyPaged = !sawOutage
+	}
+}
+
 // replace derives the notice's ids from the minute in which the outage began, so that instances usually agree on them.
 func (a *Alarm) replace(t inbox.NoticeType, step int64, text string) {
-	a.number, a.told = unstoredBase+2*(a.since.Unix()/60)+step, make(map[int64]bool)
+	a.number, a.told, a.onlyPaged = unstoredBase+2*(a.since.Unix()/60)+step, make(map[int64]bool), false
 	a.notice = inbox.Notice{
 		ID: fmt.Sprintf("%s/%s/%d", t, alert.DatabaseIncident, a.number), Type: t, At: a.Clock().UTC(), Text: text,
 		Incident: alert.DatabaseIncident, Severity: string(tally.Critical),
@@ -79,7 +111,8 @@ func (a *Alarm) tell(ctx context.Context) error {
 		return nil
 	}
 	handlers := slices.DeleteFunc(a.Handlers(a.notice), func(h *inbox.Handler) bool {
-		return a.told[h.ID] || h.CreatedAt.After(a.notice.At) && a.notice.Type == inbox.NoticeIncidentClosed
+		return a.told[h.ID] || h.CreatedAt.After(a.notice.At) && a.notice.Type == inbox.NoticeIncidentClosed ||
+			a.onlyPaged && h.Format != inbox.FormatPagerDuty
 	})
 	failures := make([]error, len(handlers))
 	var sending sync.WaitGroup
@@ -90,5 +123,9 @@ func (a *Alarm) tell(ctx context.Context) error {
 	for i, h := range handlers {
 		a.told[h.ID] = failures[i] == nil
 	}
-	return errors.Join(failures...)
+	err := errors.Join(failures...)
+	if err == nil && len(a.told) > 0 && a.notice.Type == inbox.NoticeIncidentOpened {
+		a.toldAt.Store(new(a.Clock()))
+	}
+	return err
 }

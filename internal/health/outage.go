@@ -35,6 +35,12 @@ func (o *outage) follow(ctx context.Context, store IncidentStore, problems []Pro
 	}
 }
 
+// explains reports whether there was an outage, and critical trouble hasn't outlasted it by more than a minute. It
+// doesn't ask whether the outage is over, because an incident can be stored before the instances have reported that.
+func (o *outage) explains(t tally.Trouble) bool {
+	return !o.since.IsZero() && t.Severity == tally.Critical && t.Until.Sub(o.until) < patience
+}
+
 // text returns sentences about the outage, with a space after them, or "".
 func (o *outage) text() string {
 	if o.since.IsZero() {

@@ -48,6 +48,8 @@ type Reporter struct {
 	instances   []tally.Instance     // as of the last report
 	reported    time.Time            // by Go's clock
 	slots       func() map[int64]int // nil if the instance has no processor
+	predecessor time.Time            // see Predecessor
+	sawOutage   bool                 // the database had failed before the first report
 }
 
 // WatchSlots makes each report include the result of slots; see tally.Instance.
@@ -120,8 +122,31 @@ func (r *Reporter) Report(ctx context.Context) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.reported.IsZero() {
+		r.notePredecessor(instances)
+	}
 	r.instances, r.reported = instances, time.Now()
 	return nil
+}
+
+// notePredecessor looks at the instances of the first report, because the leader soon removes the silent ones. The
+// caller must lock r.mu.
+func (r *Reporter) notePredecessor(instances []tally.Instance) {
+	for _, in := range instances {
+		if r.Clock().Sub(in.At) >= patience {
+			r.predecessor = latest(r.predecessor, in.At)
+		}
+	}
+	r.sawOutage = slices.ContainsFunc(databaseTasks, func(task string) bool { return r.failures[task].Task != "" })
+}
+
+// Predecessor returns the last report of an instance that had been silent for a minute when this one first reported,
+// and hadn't shut down. It is zero if there was none. sawOutage is true if this instance began while the database was
+// failing. known is false until the first report.
+func (r *Reporter) Predecessor() (stoppedAt time.Time, sawOutage, known bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.predecessor, r.sawOutage, !r.reported.IsZero()
 }
 
 // describe returns the instance's current state.

@@ -29,7 +29,7 @@ type IncidentStore interface {
 	Expire(ctx context.Context) error
 }
 
-// WatcherConfig configures a Watcher. All fields except Logger are required.
+// WatcherConfig configures a Watcher. All fields except Logger and Told are required.
 type WatcherConfig struct {
 	Store    IncidentStore
 	Tell     func(context.Context, inbox.Notice) error // stores a notice; the same notice again is a duplicate
@@ -39,6 +39,9 @@ type WatcherConfig struct {
 	Problems func() []Problem
 	Note     func(task string, started time.Time, err error) // see Reporter.Note
 	Logger   zerolog.Logger
+
+	// Told reports whether everybody who gets incidents has had the Alarm of an outage that lasted at the given time.
+	Told func(at time.Time) bool
 }
 
 // Watcher opens, updates and closes incidents while this instance is the leader. It doesn't wait for assessments, so
@@ -138,6 +141,10 @@ func (w *Watcher) turn(ctx context.Context, latest *assessed) (critical bool, er
 	}
 	w.outage.follow(ctx, w.cfg.Store, problems)
 	troubles := w.troubles(problems, latest, open)
+	if t := troubles[installation]; w.alarmCovers(t.Trouble, open[installation]) {
+		t.Severity = tally.Warning
+		troubles[installation] = t
+	}
 	for subject := range w.trackers {
 		if _, ok := troubles[subject]; !ok && open[subject] == nil && latest != nil {
 			delete(w.trackers, subject)
@@ -167,6 +174,13 @@ func (w *Watcher) turn(ctx context.Context, latest *assessed) (critical bool, er
 	})
 	err, w.errTidy = w.announce(ctx, unsettled), w.tidy(ctx)
 	return critical, err
+}
+
+// alarmCovers reports whether critical trouble is an outage of the database for which everybody who gets incidents
+// has already had the alarm. Its incident then only sums up, and mustn't page again. open may be nil.
+func (w *Watcher) alarmCovers(t tally.Trouble, open *Incident) bool {
+	alreadyCritical := open != nil && open.Severity == tally.Critical
+	return w.cfg.Told != nil && !alreadyCritical && w.outage.explains(t) && w.cfg.Told(w.outage.since)
 }
 
 // tidy removes old counts. It is no task of its own, because it would compete with a turn for their one connection.

@@ -167,6 +167,10 @@ type Alert struct {
 	Subject  Subject
 	Text     string
 	Findings []string // the kinds that it announces as new
+
+	// FollowsAlarm is true if it opens the installation's incident after the critical alert that instances send while
+	// the database is down. That alert has paged already, so the incident may be a warning.
+	FollowsAlarm bool
 }
 
 // after returns the end of the tick that is as many ticks after t as d has seconds, or Never if it is still to come.

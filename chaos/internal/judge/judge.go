@@ -168,15 +168,17 @@ func (t *trial) reports(about, troubled Subject) bool {
 // announced says whether an incident that is severe enough was open for the trouble at the given time.
 func (t *trial) announced(trouble Trouble, at Time) bool {
 	return slices.ContainsFunc(t.incidents, func(i incident) bool {
-		return t.reports(i.subject(), trouble.Subject) && i.severity(at) >= trouble.Severity
+		severity := i.severity(at)
+		return t.reports(i.subject(), trouble.Subject) &&
+			(severity >= trouble.Severity || severity != None && i[0].FollowsAlarm)
 	})
 }
 
 // alerted says whether an alert that is severe enough arrived for the trouble by the given time.
 func (t *trial) alerted(trouble Trouble, by Time) bool {
 	return slices.ContainsFunc(t.Alerts, func(a Alert) bool {
-		return t.reports(a.Subject, trouble.Subject) && a.Change != Closed && a.Severity >= trouble.Severity &&
-			a.At >= trouble.From-slack && a.At <= by
+		return t.reports(a.Subject, trouble.Subject) && a.Change != Closed &&
+			(a.Severity >= trouble.Severity || a.FollowsAlarm) && a.At >= trouble.From-slack && a.At <= by
 	})
 }
 
