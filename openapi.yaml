@@ -1278,8 +1278,8 @@ paths:
       x-role: operate
       x-scoped: true
       tags: [deliveries]
-      summary: Discard a parked delivery
-      description: The delivery becomes DISCARDED. It can still be replayed later.
+      summary: Discard a parked or failed delivery
+      description: The delivery becomes DISCARDED. It can still be replayed later. A FAILED delivery needs `failed`.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ParkedAction"}}}
@@ -1296,8 +1296,10 @@ paths:
       x-role: operate
       x-scoped: true
       tags: [deliveries]
-      summary: Mark a parked delivery as delivered
-      description: Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
+      summary: Mark a parked or failed delivery as delivered
+      description: |
+        Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE. A FAILED
+        delivery needs `failed`.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/ParkedAction"}}}
@@ -2267,6 +2269,7 @@ components:
           type: array
           description: The invalid fields.
           items: {$ref: "#/components/schemas/FieldError"}
+        hint: {type: string, description: The call that may have been meant.}
         confirmable:
           type: boolean
           description: "Sent with 422. True if the request would succeed without `Prefer: handling=strict`."
@@ -5224,6 +5227,7 @@ components:
       required: [delivery, attempts, outcomes]
       properties:
         hold: {$ref: "#/components/schemas/Hold"}
+        wait: {$ref: "#/components/schemas/Wait"}
         delivery: {$ref: "#/components/schemas/Delivery"}
         attempts:
           type: array
@@ -5241,6 +5245,7 @@ components:
         claim_seq: {type: integer, format: int64}
         replay_no: {type: integer}
         retry_count: {type: integer, description: The delivery's retry count before this attempt.}
+        extra: {type: boolean, description: "True if `pass_rejected` added the attempt, so that it used up no retry."}
         stale:
           type: boolean
           description: True if the instance reported the result after it had lost its claim on the delivery.
@@ -5458,6 +5463,7 @@ components:
           type: string
           description: A human-readable description. For `acted`, the name of the action in the audit log.
         superseded_by: {type: string, description: "The number of the newer message, if `latest_only` discarded the delivery."}
+        extra: {type: boolean, description: "For `failed`, true if `pass_rejected` added the attempt."}
         actor: {type: string, description: "For `acted`, the name of the token, or the user who ran a local command."}
         reason: {type: string}
         note: {type: string}
@@ -6253,8 +6259,17 @@ components:
         failed:
           type: boolean
           description: |
-            Only for a retry. Also select FAILED deliveries, and send them immediately instead of at their next retry
-            time.
+            Not for a replay. Also select FAILED deliveries. A retry sends them immediately instead of at their next
+            retry time.
+        waiting:
+          type: boolean
+          description: Only for a discard. Also select PENDING and WAITING deliveries.
+        out_of_order:
+          type: boolean
+          description: |
+            Only for a replay with `handler`, and no other filter. It selects the messages that restore the order after
+            the finding `order_broken`, as they are when the job is created. The job shows them in `messages`. If there
+            are more than 500, the finding stays, and another job sends the next.
         missed:
           type: boolean
           description: |
@@ -6378,7 +6393,7 @@ components:
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,dive,oneof=MANUAL_REQUIRED PROCESSING FAILED PENDING WAITING DONE DISCARDED DUPLICATE UNROUTED"}
     NewJob:
       type: object
-      examples: [{action: retry, filter: {handler: books}, pace: 50, dry_run: true, reason: the handler is fixed}]
+      examples: [{action: retry, filter: {handler: books, failed: true}, pace: 50, reason: the handler is fixed}]
       required: [action, filter]
       additionalProperties: false
       properties:
@@ -6386,7 +6401,8 @@ components:
           type: string
           description: |
             `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. If the filter sets `failed`,
-            `retry` also acts on FAILED deliveries. `replay` sends finished deliveries again.
+            they also act on FAILED deliveries. `replay` sends finished deliveries again. To send failed messages
+            again, use `retry` with `failed`.
           enum: [retry, done, discard, replay]
           x-oapi-codegen-extra-tags: {validate: "required,oneof=retry done discard replay"}
         filter:
@@ -6468,6 +6484,7 @@ components:
           format: double
           description: The job's progress from 0 to 1, estimated from its position in the range of message numbers.
         outcome: {$ref: "#/components/schemas/JobOutcome"}
+        hint: {type: string, description: "If the job has selected nothing, the call that may have been meant."}
     JobOutcome:
       type: object
       description: |
@@ -6550,6 +6567,19 @@ components:
             or is parked. `breaker`: the handler's circuit breaker is open. A retry or replay starts a trial attempt
             within about a second, and `breaker` is reported again only after that trial has failed.
         error: {type: string, description: The failure that caused the obstacle.}
+    Wait:
+      type: object
+      description: Why a PENDING, WAITING or FAILED delivery isn't being sent.
+      required: [reason]
+      properties:
+        reason: {type: string, description: Sentences for people.}
+        behind: {type: string, description: The number of the message with the same ordering key that goes first.}
+        until:
+          type: string
+          format: date-time
+          description: |
+            When the next attempt is due. With `behind`, that is the other message's. Absent if no time is set, as
+            while the delivery waits for an operator.
     JobList:
       type: object
       required: [items]
@@ -6581,6 +6611,7 @@ components:
             Set if the job would act on no deliveries. Counts the unfinished deliveries that match the rest of the
             filter, by status.
           items: {$ref: "#/components/schemas/Unfinished"}
+        hint: {type: string, description: "If the job would select nothing, the call that may have been meant."}
     Unfinished:
       type: object
       required: [status, deliveries]
@@ -6615,6 +6646,9 @@ components:
             The delivery's current `claim_seq`. The action fails if there has been another attempt since you read this
             value. 0 is allowed only in the retry of a delivery that waits for its delay.
           x-go-type-skip-optional-pointer: false
+        failed:
+          type: boolean
+          description: Let discard and done act on a FAILED delivery too. A retry always does.
         reason:
           type: string
           maxLength: 500

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/browse"
 )
 
 // ListDeliveries handles GET /deliveries.
@@ -69,8 +70,23 @@ func (s *server) GetDelivery(ctx context.Context, request GetDeliveryRequestObje
 			SupersededBy: someMessage(o.SupersededBy),
 		}
 	}
-	detail.Hold, err = s.showHold(ctx, id)
+	if detail.Hold, err = s.showHold(ctx, id); err != nil {
+		return nil, err
+	}
+	detail.Wait, err = s.showWait(ctx, id)
 	return detail, err
+}
+
+// showWait returns nil unless the delivery waits for an attempt.
+func (s *server) showWait(ctx context.Context, id inbox.DeliveryID) (*Wait, error) {
+	if s.pool() == nil {
+		return nil, nil
+	}
+	w, err := browse.WhyWaiting(ctx, s.pool(), id)
+	if err != nil || w.Reason == "" {
+		return nil, err
+	}
+	return &Wait{Reason: w.Reason, Behind: someMessage(w.Behind), Until: someTime(w.Until)}, nil
 }
 
 // RetryDelivery handles POST /deliveries/{id}/retry.
@@ -109,6 +125,11 @@ func (s *server) FinishDelivery(
 	return FinishDelivery200JSONResponse(d), err
 }
 
+// failedFinisher is an optional interface of Store.
+type failedFinisher interface {
+	FinishFailed(context.Context, inbox.Actor, inbox.DeliveryID, int64, inbox.Status) (inbox.DeliveryState, error)
+}
+
 func (s *server) finish(ctx context.Context, text string, in *ParkedAction, result inbox.Status) (Delivery, error) {
 	if in.ClaimSeq == 0 {
 		return Delivery{}, invalid("claim_seq", "is required")
@@ -118,7 +139,11 @@ func (s *server) finish(ctx context.Context, text string, in *ParkedAction, resu
 		return Delivery{}, orNotFound(err, "delivery", text)
 	}
 	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
-	d, err := s.cfg.Store.Finish(ctx, by, id, in.ClaimSeq, result)
+	finish := s.cfg.Store.Finish
+	if store, ok := s.cfg.Store.(failedFinisher); ok && or(in.Failed, false) {
+		finish = store.FinishFailed
+	}
+	d, err := finish(ctx, by, id, in.ClaimSeq, result)
 	if err != nil {
 		return Delivery{}, orNotFound(err, "delivery", text)
 	}
@@ -138,7 +163,7 @@ func showAttempt(a inbox.Attempt) Attempt {
 	return Attempt{
 		FinishedAt: a.FinishedAt.UTC(), ClaimSeq: a.ClaimSeq, ReplayNo: a.ReplayNo, RetryCount: a.RetryCount, Stale: a.Stale,
 		ResponseStatus: some(a.ResponseStatus), Duration: someDuration(a.Duration), Class: string(a.Class), Error: a.Error,
-		Owner: a.Owner, ResponseBody: strings.ToValidUTF8(string(a.ResponseBody), "\uFFFD"),
+		Owner: a.Owner, ResponseBody: strings.ToValidUTF8(string(a.ResponseBody), "\uFFFD"), Extra: some(a.Extra),
 	}
 }
 

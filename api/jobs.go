@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"reflect"
 	"slices"
 	"strconv"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/orderbreak"
 )
 
 // JobStore stores jobs. The leader runs them.
@@ -31,6 +33,9 @@ func (s *server) CreateJob(ctx context.Context, request CreateJobRequestObject) 
 	}
 	if or(in.DryRun, false) {
 		plan, err := s.planJob(ctx, job)
+		if len(plan.Instead) > 0 {
+			plan.Hint = emptyJobHint(job)
+		}
 		return CreateJob200JSONResponse(plan), err
 	}
 	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
@@ -98,10 +103,21 @@ func (s *server) newJob(ctx context.Context, in *NewJob) (*inbox.Job, error) {
 		filter.Status = inbox.ManualRequired
 	}
 	if or(f.Failed, false) {
-		if job.Action != inbox.JobRetry {
-			return nil, invalid("filter.failed", "is allowed only for a retry")
+		if job.Action == inbox.JobReplay {
+			return nil, invalid("filter.failed", "isn't allowed for a replay, which applies to finished deliveries")
 		}
 		filter.Also = []inbox.Status{inbox.Failed}
+	}
+	if or(f.Waiting, false) {
+		if job.Action != inbox.JobDiscard {
+			return nil, invalid("filter.waiting", "is allowed only for a discard")
+		}
+		filter.Also = append(filter.Also, inbox.Pending, inbox.Waiting)
+	}
+	if or(f.OutOfOrder, false) {
+		if filter, err = s.outOfOrder(ctx, in, filter); err != nil {
+			return nil, err
+		}
 	}
 	if filter.Missed = or(f.Missed, false); filter.Missed && (job.Action != inbox.JobReplay || in.ToHandler == nil) {
 		return nil, invalid("filter.missed", "requires the action replay and to_handler")
@@ -112,12 +128,32 @@ func (s *server) newJob(ctx context.Context, in *NewJob) (*inbox.Job, error) {
 	return job, err
 }
 
+// outOfOrder returns the filter for the messages that restore a handler's order now. A list from an earlier time would
+// lack the messages that the handler has accepted since, and so overwrite their states.
+func (s *server) outOfOrder(ctx context.Context, in *NewJob, f inbox.Filter) (inbox.Filter, error) {
+	only := JobFilter{Handler: in.Filter.Handler, OutOfOrder: in.Filter.OutOfOrder}
+	hasOnlyHandler := f.HandlerID != 0 && in.ToHandler == nil && reflect.DeepEqual(in.Filter, only)
+	if in.Action != NewJobActionReplay || !hasOnlyHandler {
+		return f, invalid("filter.out_of_order", "requires the action replay and handler, and takes no other filter")
+	}
+	if s.pool() == nil {
+		return f, conflict("This instance can't restore an order.")
+	}
+	messages, err := orderbreak.ToResend(ctx, s.pool(), f.Within, f.HandlerID)
+	if len(messages) == 0 {
+		messages = []int64{0} // no message has this number, whereas an empty list would select all
+	}
+	f.Status, f.Messages = inbox.Done, messages
+	return f, err
+}
+
 // setTargets makes a job act on the messages that a list would show, at the handlers that the request names.
 func (s *server) setTargets(ctx context.Context, in *NewJob, job *inbox.Job) error {
 	f := in.Filter
 	refused := map[string]bool{
 		"to_handler": in.ToHandler != nil, "filter.status": f.Status != nil, "filter.failed": or(f.Failed, false),
-		"filter.missed": or(f.Missed, false),
+		"filter.missed": or(f.Missed, false), "filter.waiting": or(f.Waiting, false),
+		"filter.out_of_order": or(f.OutOfOrder, false),
 	}
 	ofDeliveries := filters.Read(f)
 	ofDeliveries.Common = filters.Common{}
@@ -287,16 +323,22 @@ func showJob(j *inbox.Job) Job {
 	filter := filters.To[JobFilter](shown)
 	filter.Status, filter.Failed = some(JobFilterStatus(f.Status)), some(slices.Contains(f.Also, inbox.Failed))
 	filter.Missed, filter.All = some(f.Missed), some(!shown.HasCondition() && !f.Missed && j.Search.By == nil)
+	filter.Waiting = some(slices.Contains(f.Also, inbox.Waiting))
 	var handlers []string
 	if j.Targets != nil {
-		handlers, filter.MessageStatus, filter.Status, filter.Failed = j.Targets.Names, showStatusList(f), nil, nil
+		handlers, filter.MessageStatus = j.Targets.Names, showStatusList(f)
+		filter.Status, filter.Failed, filter.Waiting = nil, nil, nil
+	}
+	var hint *string
+	if j.Status == inbox.JobEnded && j.Selected == 0 {
+		hint = emptyJobHint(j)
 	}
 	return Job{
 		ID: strconv.FormatInt(j.ID, 10), Action: JobAction(j.Action), ToHandler: some(j.ToHandlerName), Pace: j.Pace,
 		Status: JobStatus(j.Status), Error: some(j.Error), CreatedAt: j.CreatedAt.UTC(),
 		FinishedAt: someTime(j.FinishedAt), By: j.By.Name, Reason: some(j.By.Reason), Note: some(j.By.Note),
 		Selected: j.Selected, Moved: j.Moved, Skipped: j.Skipped, Progress: j.Progress(), Filter: filter,
-		Handlers: handlers, SearchedBy: j.Search.By,
+		Handlers: handlers, SearchedBy: j.Search.By, Hint: hint,
 	}
 }
 

@@ -34,6 +34,8 @@ func (e *apiError) hasFieldPrefix(begin string) bool {
 		slices.ContainsFunc(e.fields, func(f FieldError) bool { return strings.HasPrefix(f.Field, begin) })
 }
 
+var errNoSuchPath = &apiError{kind: ProblemNotFound, detail: "There is no such path. See /docs for the list of paths."}
+
 func notFound(what, id string) error {
 	return &apiError{kind: ProblemNotFound, detail: fmt.Sprintf("There is no %s %q.", what, id)}
 }
@@ -95,6 +97,7 @@ func writeError(w http.ResponseWriter, r *http.Request, log zerolog.Logger, err 
 	}
 	p := problems[e.kind]
 	body := Problem{Type: e.kind, Title: p.title, Status: p.status, Errors: e.fields, SignIn: orNil(e.signIn)}
+	body.Hint = errorHint(r, e)
 	if e.confirmable {
 		body.Confirmable = new(true)
 	}

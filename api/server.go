@@ -174,9 +174,7 @@ func New(c Config) http.Handler {
 			next.ServeHTTP(w, r)
 		})
 	})
-	r.NotFound(func(w http.ResponseWriter, r *http.Request) {
-		s.fail(w, r, &apiError{kind: ProblemNotFound, detail: "There is no such path. See /docs for the list of paths."})
-	})
+	r.NotFound(func(w http.ResponseWriter, r *http.Request) { s.fail(w, r, errNoSuchPath) })
 	r.MethodNotAllowed(func(w http.ResponseWriter, request *http.Request) {
 		methods := []string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPatch, http.MethodDelete}
 		allowed := slices.DeleteFunc(methods, func(method string) bool {

@@ -1284,9 +1284,12 @@ type Attempt struct {
 	ClaimSeq int64 `json:"claim_seq"`
 
 	// Class The error class, such as status, timeout or lease_expired.
-	Class      string    `json:"class"`
-	Duration   *string   `json:"duration,omitempty"`
-	Error      string    `json:"error"`
+	Class    string  `json:"class"`
+	Duration *string `json:"duration,omitempty"`
+	Error    string  `json:"error"`
+
+	// Extra True if `pass_rejected` added the attempt, so that it used up no retry.
+	Extra      *bool     `json:"extra,omitempty"`
 	FinishedAt time.Time `json:"finished_at"`
 	Owner      string    `json:"owner"`
 	ReplayNo   int       `json:"replay_no"`
@@ -1583,6 +1586,9 @@ type DeliveryDetail struct {
 
 	// Outcomes One outcome for each time that the delivery finished, oldest first.
 	Outcomes []Outcome `json:"outcomes"`
+
+	// Wait Why a PENDING, WAITING or FAILED delivery isn't being sent.
+	Wait *Wait `json:"wait,omitempty"`
 }
 
 // DeliveryList defines model for DeliveryList.
@@ -1802,7 +1808,10 @@ type Event struct {
 	// Detail A human-readable description. For `acted`, the name of the action in the audit log.
 	Detail   *string `json:"detail,omitempty"`
 	Duration *string `json:"duration,omitempty"`
-	Handler  *string `json:"handler,omitempty"`
+
+	// Extra For `failed`, true if `pass_rejected` added the attempt.
+	Extra   *bool   `json:"extra,omitempty"`
+	Handler *string `json:"handler,omitempty"`
 
 	// Job For `acted`, the id of the job that performed the action, if any.
 	Job      *string   `json:"job,omitempty"`
@@ -2533,9 +2542,12 @@ type Job struct {
 	Filter     JobFilter  `json:"filter"`
 	FinishedAt *time.Time `json:"finished_at,omitempty"`
 	Handlers   []string   `json:"handlers,omitempty"`
-	ID         string     `json:"id"`
-	Moved      int64      `json:"moved"`
-	Note       *string    `json:"note,omitempty"`
+
+	// Hint If the job has selected nothing, the call that may have been meant.
+	Hint  *string `json:"hint,omitempty"`
+	ID    string  `json:"id"`
+	Moved int64   `json:"moved"`
+	Note  *string `json:"note,omitempty"`
 
 	// Outcome The results of the deliveries that a retry or replay job has queued. The job status `done` means only that the
 	// job has queued them all. Each delivery is in exactly one of the counts from `delivered` to `uncounted`, and
@@ -2586,8 +2598,8 @@ type JobFilter struct {
 	// Expression Select messages that match this expression, as `GET /messages` does. It is kept like `text`.
 	Expression *string `json:"expression,omitempty" validate:"omitnil,min=1,max=1000"`
 
-	// Failed Only for a retry. Also select FAILED deliveries, and send them immediately instead of at their next retry
-	// time.
+	// Failed Not for a replay. Also select FAILED deliveries. A retry sends them immediately instead of at their next
+	// retry time.
 	Failed *bool `json:"failed,omitempty"`
 
 	// From Select items that were received at or after this time.
@@ -2625,6 +2637,11 @@ type JobFilter struct {
 	Notices     *bool   `json:"notices,omitempty"`
 	OrderingKey *string `json:"ordering_key,omitempty" validate:"omitnil,min=1"`
 
+	// OutOfOrder Only for a replay with `handler`, and no other filter. It selects the messages that restore the order after
+	// the finding `order_broken`, as they are when the job is created. The job shows them in `messages`. If there
+	// are more than 500, the finding stays, and another job sends the next.
+	OutOfOrder *bool `json:"out_of_order,omitempty"`
+
 	// ResponseStatus Select deliveries that had a failed attempt with this HTTP status. If `error_class` is set, the same
 	// attempt must have that class. A status below 300 matches the response that completed the delivery.
 	ResponseStatus *int `json:"response_status,omitempty" validate:"omitnil,min=100,max=599"`
@@ -2646,6 +2663,9 @@ type JobFilter struct {
 
 	// To Select items that were received before this time.
 	To *Time `json:"to,omitempty"`
+
+	// Waiting Only for a discard. Also select PENDING and WAITING deliveries.
+	Waiting *bool `json:"waiting,omitempty"`
 }
 
 // JobFilterErrorClass Select deliveries that had a failed attempt with this error class.
@@ -2736,6 +2756,9 @@ type JobPlan struct {
 
 	// Handlers For a job with `handlers`, the number of deliveries at each handler that has any.
 	Handlers map[string]int `json:"handlers,omitempty"`
+
+	// Hint If the job would select nothing, the call that may have been meant.
+	Hint *string `json:"hint,omitempty"`
 
 	// Instead Set if the job would act on no deliveries. Counts the unfinished deliveries that match the rest of the
 	// filter, by status.
@@ -3206,10 +3229,11 @@ type NewHandlerOrdering string
 // delivered without waiting. By default block.
 type NewHandlerWhenParked string
 
-// NewJob Examples: {"action":"retry","dry_run":true,"filter":{"handler":"books"},"pace":50,"reason":"the handler is fixed"}
+// NewJob Examples: {"action":"retry","filter":{"failed":true,"handler":"books"},"pace":50,"reason":"the handler is fixed"}
 type NewJob struct {
 	// Action `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. If the filter sets `failed`,
-	// `retry` also acts on FAILED deliveries. `replay` sends finished deliveries again.
+	// they also act on FAILED deliveries. `replay` sends finished deliveries again. To send failed messages
+	// again, use `retry` with `failed`.
 	Action NewJobAction `json:"action" validate:"required,oneof=retry done discard replay"`
 
 	// DryRun Count the deliveries that would change, without changing anything. By default false.
@@ -3245,7 +3269,8 @@ type NewJob struct {
 }
 
 // NewJobAction `retry`, `done` (mark as delivered) and `discard` act on parked deliveries. If the filter sets `failed`,
-// `retry` also acts on FAILED deliveries. `replay` sends finished deliveries again.
+// they also act on FAILED deliveries. `replay` sends finished deliveries again. To send failed messages
+// again, use `retry` with `failed`.
 type NewJobAction string
 
 // NewListener Examples: {"name":"anns-laptop","sources":["shop"],"to":"http://localhost:3000/hooks"}
@@ -3551,6 +3576,9 @@ type ParkedAction struct {
 	// value. 0 is allowed only in the retry of a delivery that waits for its delay.
 	ClaimSeq int64 `json:"claim_seq"`
 
+	// Failed Let discard and done act on a FAILED delivery too. A retry always does.
+	Failed *bool `json:"failed,omitempty"`
+
 	// Note A longer note for the audit log.
 	Note *string `json:"note,omitempty" validate:"omitnil,max=1000"`
 
@@ -3725,6 +3753,9 @@ type Problem struct {
 
 	// Errors The invalid fields.
 	Errors []FieldError `json:"errors,omitempty"`
+
+	// Hint The call that may have been meant.
+	Hint *string `json:"hint,omitempty"`
 
 	// SignIn Sent with 401. The host of the OpenID provider. Users sign in with that provider at `/sign-in` on this
 	// server.
@@ -5058,6 +5089,19 @@ type VerifiedList struct {
 	Next  *string    `json:"next,omitempty"`
 }
 
+// Wait Why a PENDING, WAITING or FAILED delivery isn't being sent.
+type Wait struct {
+	// Behind The number of the message with the same ordering key that goes first.
+	Behind *string `json:"behind,omitempty"`
+
+	// Reason Sentences for people.
+	Reason string `json:"reason"`
+
+	// Until When the next attempt is due. With `behind`, that is the other message's. Absent if no time is set, as
+	// while the delivery waits for an operator.
+	Until *time.Time `json:"until,omitempty"`
+}
+
 // WaitingTenant defines model for WaitingTenant.
 type WaitingTenant struct {
 	Deliveries Count `json:"deliveries"`
@@ -5972,36 +6016,38 @@ type ClientInterface interface {
 	// Corresponds with GET /deliveries/{id}/body (the `GetSentBody` operationId).
 	GetSentBody(ctx context.Context, id DeliveryID, params *GetSentBodyParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// DiscardDeliveryWithBody Discard a parked delivery
+	// DiscardDeliveryWithBody Discard a parked or failed delivery
 	//
-	// The delivery becomes DISCARDED. It can still be replayed later.
+	// The delivery becomes DISCARDED. It can still be replayed later. A FAILED delivery needs `failed`.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /deliveries/{id}/discard (the `DiscardDelivery` operationId).
 	DiscardDeliveryWithBody(ctx context.Context, id DeliveryID, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// DiscardDelivery Discard a parked delivery
+	// DiscardDelivery Discard a parked or failed delivery
 	//
-	// The delivery becomes DISCARDED. It can still be replayed later.
+	// The delivery becomes DISCARDED. It can still be replayed later. A FAILED delivery needs `failed`.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /deliveries/{id}/discard (the `DiscardDelivery` operationId).
 	DiscardDelivery(ctx context.Context, id DeliveryID, body DiscardDeliveryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// FinishDeliveryWithBody Mark a parked delivery as delivered
+	// FinishDeliveryWithBody Mark a parked or failed delivery as delivered
 	//
-	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
+	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE. A FAILED
+	// delivery needs `failed`.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /deliveries/{id}/done (the `FinishDelivery` operationId).
 	FinishDeliveryWithBody(ctx context.Context, id DeliveryID, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// FinishDelivery Mark a parked delivery as delivered
+	// FinishDelivery Mark a parked or failed delivery as delivered
 	//
-	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
+	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE. A FAILED
+	// delivery needs `failed`.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -7405,9 +7451,9 @@ func (c *Client) GetSentBody(ctx context.Context, id DeliveryID, params *GetSent
 	return c.Client.Do(req)
 }
 
-// DiscardDeliveryWithBody Discard a parked delivery
+// DiscardDeliveryWithBody Discard a parked or failed delivery
 //
-// The delivery becomes DISCARDED. It can still be replayed later.
+// The delivery becomes DISCARDED. It can still be replayed later. A FAILED delivery needs `failed`.
 //
 // Takes any type of body and a specified content type.
 //
@@ -7424,9 +7470,9 @@ func (c *Client) DiscardDeliveryWithBody(ctx context.Context, id DeliveryID, con
 	return c.Client.Do(req)
 }
 
-// DiscardDelivery Discard a parked delivery
+// DiscardDelivery Discard a parked or failed delivery
 //
-// The delivery becomes DISCARDED. It can still be replayed later.
+// The delivery becomes DISCARDED. It can still be replayed later. A FAILED delivery needs `failed`.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -7443,9 +7489,10 @@ func (c *Client) DiscardDelivery(ctx context.Context, id DeliveryID, body Discar
 	return c.Client.Do(req)
 }
 
-// FinishDeliveryWithBody Mark a parked delivery as delivered
+// FinishDeliveryWithBody Mark a parked or failed delivery as delivered
 //
-// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
+// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE. A FAILED
+// delivery needs `failed`.
 //
 // Takes any type of body and a specified content type.
 //
@@ -7462,9 +7509,10 @@ func (c *Client) FinishDeliveryWithBody(ctx context.Context, id DeliveryID, cont
 	return c.Client.Do(req)
 }
 
-// FinishDelivery Mark a parked delivery as delivered
+// FinishDelivery Mark a parked or failed delivery as delivered
 //
-// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
+// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE. A FAILED
+// delivery needs `failed`.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -15554,36 +15602,38 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /deliveries/{id}/body (the `GetSentBody` operationId).
 	GetSentBodyWithResponse(ctx context.Context, id DeliveryID, params *GetSentBodyParams, reqEditors ...RequestEditorFn) (*GetSentBodyResponse, error)
 
-	// DiscardDeliveryWithBodyWithResponse Discard a parked delivery
+	// DiscardDeliveryWithBodyWithResponse Discard a parked or failed delivery
 	//
-	// The delivery becomes DISCARDED. It can still be replayed later.
+	// The delivery becomes DISCARDED. It can still be replayed later. A FAILED delivery needs `failed`.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /deliveries/{id}/discard (the `DiscardDelivery` operationId).
 	DiscardDeliveryWithBodyWithResponse(ctx context.Context, id DeliveryID, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DiscardDeliveryResponse, error)
 
-	// DiscardDeliveryWithResponse Discard a parked delivery
+	// DiscardDeliveryWithResponse Discard a parked or failed delivery
 	//
-	// The delivery becomes DISCARDED. It can still be replayed later.
+	// The delivery becomes DISCARDED. It can still be replayed later. A FAILED delivery needs `failed`.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /deliveries/{id}/discard (the `DiscardDelivery` operationId).
 	DiscardDeliveryWithResponse(ctx context.Context, id DeliveryID, body DiscardDeliveryJSONRequestBody, reqEditors ...RequestEditorFn) (*DiscardDeliveryResponse, error)
 
-	// FinishDeliveryWithBodyWithResponse Mark a parked delivery as delivered
+	// FinishDeliveryWithBodyWithResponse Mark a parked or failed delivery as delivered
 	//
-	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
+	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE. A FAILED
+	// delivery needs `failed`.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /deliveries/{id}/done (the `FinishDelivery` operationId).
 	FinishDeliveryWithBodyWithResponse(ctx context.Context, id DeliveryID, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*FinishDeliveryResponse, error)
 
-	// FinishDeliveryWithResponse Mark a parked delivery as delivered
+	// FinishDeliveryWithResponse Mark a parked or failed delivery as delivered
 	//
-	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
+	// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE. A FAILED
+	// delivery needs `failed`.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -22491,9 +22541,9 @@ func (c *ClientWithResponses) GetSentBodyWithResponse(ctx context.Context, id De
 	return ParseGetSentBodyResponse(rsp)
 }
 
-// DiscardDeliveryWithBodyWithResponse Discard a parked delivery
+// DiscardDeliveryWithBodyWithResponse Discard a parked or failed delivery
 //
-// The delivery becomes DISCARDED. It can still be replayed later.
+// The delivery becomes DISCARDED. It can still be replayed later. A FAILED delivery needs `failed`.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -22506,9 +22556,9 @@ func (c *ClientWithResponses) DiscardDeliveryWithBodyWithResponse(ctx context.Co
 	return ParseDiscardDeliveryResponse(rsp)
 }
 
-// DiscardDeliveryWithResponse Discard a parked delivery
+// DiscardDeliveryWithResponse Discard a parked or failed delivery
 //
-// The delivery becomes DISCARDED. It can still be replayed later.
+// The delivery becomes DISCARDED. It can still be replayed later. A FAILED delivery needs `failed`.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -22521,9 +22571,10 @@ func (c *ClientWithResponses) DiscardDeliveryWithResponse(ctx context.Context, i
 	return ParseDiscardDeliveryResponse(rsp)
 }
 
-// FinishDeliveryWithBodyWithResponse Mark a parked delivery as delivered
+// FinishDeliveryWithBodyWithResponse Mark a parked or failed delivery as delivered
 //
-// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
+// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE. A FAILED
+// delivery needs `failed`.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -22536,9 +22587,10 @@ func (c *ClientWithResponses) FinishDeliveryWithBodyWithResponse(ctx context.Con
 	return ParseFinishDeliveryResponse(rsp)
 }
 
-// FinishDeliveryWithResponse Mark a parked delivery as delivered
+// FinishDeliveryWithResponse Mark a parked or failed delivery as delivered
 //
-// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE.
+// Use this if the message was handled in another way. Nothing is sent, and the delivery becomes DONE. A FAILED
+// delivery needs `failed`.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

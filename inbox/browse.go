@@ -168,6 +168,7 @@ type Attempt struct {
 	ReplayNo       int
 	RetryCount     int // the delivery's retry count before the attempt
 	Stale          bool
+	Extra          bool // Handler.PassRejected added it to the regular attempts
 	ResponseStatus int
 	Duration       time.Duration // 0 if unknown
 	Class          Class

@@ -55,6 +55,7 @@ type Event struct {
 	Actor          Actor  // for EventActed, where Detail is the action
 	Job            int64  // for EventActed: the job that acted; 0 for a direct action by an operator
 	SupersededBy   int64  // for EventDiscarded: the newer message, if there is one
+	Extra          bool   // for EventFailed: see Attempt.Extra
 }
 
 // NotRouted explains why a handler has no delivery of a message, based on the handler's current subscription.
@@ -136,7 +137,7 @@ func NewTimeline(
 		e := Event{
 			At: a.FinishedAt, Kind: EventFailed, Delivery: a.DeliveryID, Handler: a.Handler, Detail: a.Error,
 			ClaimSeq: a.ClaimSeq, ReplayNo: a.ReplayNo, ResponseStatus: a.ResponseStatus, Duration: a.Duration,
-			Class: a.Class, Owner: a.Owner, ResponseBody: a.ResponseBody,
+			Class: a.Class, Owner: a.Owner, ResponseBody: a.ResponseBody, Extra: a.Extra,
 		}
 		if a.Stale {
 			e.Kind = EventStale

@@ -61,9 +61,10 @@ func (db *DB) Retry(
 		"id": id.Message, "handler": id.Handler, "claim_seq": claimSeq, "result": string(inbox.Pending),
 		"action": string(inbox.DeliveryRetry), "job": nil,
 	}
-	d, err := db.act(ctx, "retry", id, claimSeq, retryOne, pg.WithActor(by, args))
+	of := []inbox.Status{inbox.ManualRequired, inbox.Failed}
+	d, err := db.act(ctx, "retry", id, claimSeq, of, retryOne, pg.WithActor(by, args))
 	if errors.Is(err, inbox.ErrConflict) && d.ClaimSeq == 0 && claimSeq == 0 {
-		d, err = db.act(ctx, "retry", id, claimSeq, endDelay, pg.WithActor(by, args))
+		d, err = db.act(ctx, "retry", id, claimSeq, of, endDelay, pg.WithActor(by, args))
 	}
 	if err == nil {
 		db.requestTrials(ctx, []int64{id.Handler})
@@ -75,12 +76,12 @@ func (db *DB) Retry(
 const finishParked = `
 WITH parked AS (
     DELETE FROM delivery
-    WHERE id = @id AND handler_id = @handler AND status = 'MANUAL_REQUIRED' AND claim_seq = @claim_seq
+    WHERE id = @id AND handler_id = @handler AND ` + pg.ShownStatus + ` = ANY (@statuses) AND claim_seq = @claim_seq
     RETURNING *
 ), audited AS (` + pg.AuditParked + `)
 INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
                      max_retry_count, result, ordering_key, last_error)
-SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, retry_count + 1, max_retry_count,
+SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, ` + pg.UsedAttempts + `, max_retry_count,
        @result, ordering_key, coalesce(nullif(@error::text, ''), last_error)
 FROM parked`
 
@@ -89,21 +90,35 @@ FROM parked`
 func (db *DB) Finish(
 	ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status,
 ) (inbox.DeliveryState, error) {
+	return db.finish(ctx, by, id, claimSeq, result, inbox.ManualRequired)
+}
+
+// FinishFailed is like Finish, but also ends a FAILED delivery.
+func (db *DB) FinishFailed(
+	ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status,
+) (inbox.DeliveryState, error) {
+	return db.finish(ctx, by, id, claimSeq, result, inbox.ManualRequired, inbox.Failed)
+}
+
+func (db *DB) finish(
+	ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status, of ...inbox.Status,
+) (inbox.DeliveryState, error) {
 	action := inbox.DeliveryDiscard
 	if result == inbox.Done {
 		action = inbox.DeliveryDone
 	}
 	args := pgx.StrictNamedArgs{
 		"id": id.Message, "handler": id.Handler, "claim_seq": claimSeq, "result": string(result), "action": string(action),
-		"error": inbox.ErrorText(by.Reason), "job": nil,
+		"error": inbox.ErrorText(by.Reason), "job": nil, "statuses": of,
 	}
-	return db.act(ctx, "finish", id, claimSeq, finishParked, pg.WithActor(by, args))
+	return db.act(ctx, "finish", id, claimSeq, of, finishParked, pg.WithActor(by, args))
 }
 
-// act runs a statement on one parked or failed delivery and returns the delivery's new state. If the statement changed
-// nothing, the error explains why.
+// act runs a statement on one delivery, which must have one of the statuses of, and returns the delivery's new state.
+// If the statement changed nothing, the error explains why.
 func (db *DB) act(
-	ctx context.Context, what string, id inbox.DeliveryID, claimSeq int64, statement string, args pgx.StrictNamedArgs,
+	ctx context.Context, what string, id inbox.DeliveryID, claimSeq int64, of []inbox.Status,
+	statement string, args pgx.StrictNamedArgs,
 ) (inbox.DeliveryState, error) {
 	var changed int64
 	err := db.pool.Persist(ctx, func(conn pg.Session) error {
@@ -130,16 +145,20 @@ func (db *DB) act(
 		return d, fmt.Errorf("%s delivery %s: %w", what, id, pg.MapError(err))
 	}
 	if changed == 0 {
-		return d, fmt.Errorf("%s delivery %s: %w", what, id, whyNot(what, d, claimSeq))
+		return d, fmt.Errorf("%s delivery %s: %w", what, id, whyNot(d, claimSeq, of))
 	}
 	return d, nil
 }
 
-func whyNot(what string, d inbox.DeliveryState, claimSeq int64) error {
-	switch {
-	case what == "retry" && d.Status != inbox.ManualRequired && d.Status != inbox.Failed:
+func whyNot(d inbox.DeliveryState, claimSeq int64, of []inbox.Status) error {
+	switch applies := slices.Contains(of, d.Status); {
+	case !applies && slices.Contains(of, inbox.Failed):
 		return &inbox.ConflictError{Detail: fmt.Sprintf("The delivery is neither parked nor FAILED: it is %s.", d.Status)}
-	case what != "retry" && d.Status != inbox.ManualRequired:
+	case !applies && d.Status == inbox.Failed:
+		return &inbox.ConflictError{Detail: fmt.Sprintf("The delivery isn't parked: it is %s. To end it anyway, use "+
+			"`inboxd deliveries discard` or `inboxd deliveries done`, or set failed in the request.",
+			describeUnfinished(d))}
+	case !applies:
 		return &inbox.ConflictError{Detail: fmt.Sprintf("The delivery isn't parked: it is %s.", describeUnfinished(d))}
 	case d.ClaimSeq != claimSeq:
 		return &inbox.ConflictError{

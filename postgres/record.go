@@ -57,9 +57,9 @@ WITH result AS (
                 (SELECT @permanent::boolean[]), (SELECT @uncounted::boolean[]), (SELECT @delays::interval[]),
                 (SELECT @retry_counts::integer[]), (SELECT @classes::text[]), (SELECT @statuses::integer[]),
                 (SELECT @durations::interval[]), (SELECT @errors::text[]), (SELECT @bodies::bytea[]),
-                (SELECT @failures::text[]), (SELECT @asked::interval[]))
+                (SELECT @failures::text[]), (SELECT @asked::interval[]), (SELECT @extra::boolean[]))
          AS r (id, handler_id, token, permanent, uncounted, delay, tried, class, response_status, duration, error, body,
-               failure, asked)
+               failure, asked, extra)
 ), moved AS (
     UPDATE delivery AS d
     SET status = CASE WHEN ` + failureParks + ` THEN 'MANUAL_REQUIRED'
@@ -76,12 +76,12 @@ WITH result AS (
     FROM result AS r
     WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id AND d.claim_token = r.token
     RETURNING d.id, d.handler_id, d.source_id, d.claim_seq, d.replay_no, d.status,
-              r.token, r.tried, r.response_status, r.duration, r.class, r.error, r.body
+              r.token, r.tried, r.response_status, r.duration, r.class, r.error, r.body, r.extra
 ), ledger AS (
     INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, retry_count,
-                         response_status, duration, class, error, owner, response_body)
+                         response_status, duration, class, error, owner, response_body, extra)
     SELECT id, handler_id, source_id, now(), claim_seq, token, replay_no, tried,
-           response_status, duration, class, error, @owner, body
+           response_status, duration, class, error, @owner, body, extra
     FROM moved
 )
 SELECT id, handler_id, status FROM moved`
@@ -351,6 +351,7 @@ func (db *DB) failedArgs(owner string, results []inbox.Result) pgx.StrictNamedAr
 	args := attemptArgs(owner, results)
 	args["permanent"] = pg.Column(results, func(r *inbox.Result) bool { return r.Verdict == inbox.VerdictPermanent })
 	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted })
+	args["extra"] = pg.Column(results, func(r *inbox.Result) bool { return r.Early })
 	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration {
 		return retries.Delay(db.snapshot().Handler(r.Handler), r)
 	})

@@ -36,8 +36,8 @@ const hasRowsOf = `SELECT EXISTS (SELECT FROM %s WHERE source_id = ANY (@sources
 // listedDay is a row of readExpiredDays.
 type listedDay struct {
 	inbox.ExpiredDay
-	// Deleted has the deleted sources for which the day hasn't expired, if it has for all others. They get no new rows in
-	// it, so they hold it only if they have some.
+	// Deleted has the deleted sources for which the day hasn't expired, if it has for all others. They get no new
+	// rows in it, so they hold it only if they have some.
 	Deleted []int64
 }
 

@@ -353,7 +353,8 @@ func TestRetentionAfterAHandlerIsDeleted(t *testing.T) {
 				}
 				f.Exec(t, `UPDATE partition_expiry SET again_at = now() WHERE again_at < 'infinity'`)
 				f.Retain(t)
-				outcomes, rows := f.Value(t, `SELECT count(*) FROM outcome`), f.Value(t, `SELECT count(*) FROM kept_message`)
+				outcomes := f.Value(t, `SELECT count(*) FROM outcome`)
+				rows := f.Value(t, `SELECT count(*) FROM kept_message`)
 				if got := f.MessageIDs(t); got != step.message || outcomes != step.outcomes || rows != step.rows {
 					t.Fatalf("there are the messages %q, %d outcomes and %d marks, want %+v", got, outcomes, rows, step)
 				}

@@ -130,8 +130,8 @@ func TestRekeyOfASecretThatSignsABacklog(t *testing.T) {
 	source := &inbox.Source{Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"the text"}, APIKey: "an API key"}
 	handler := newHandler("books", "its own")
 	handler.AsProvider, handler.Sources = true, []string{"shop"}
-	err := errors.Join(one.CreateSource(ctx, storetest.Operator, source), one.CreateHandler(ctx, storetest.Operator, handler),
-		one.DeleteSource(ctx, storetest.Operator, "shop"))
+	err := errors.Join(one.CreateSource(ctx, storetest.Operator, source),
+		one.CreateHandler(ctx, storetest.Operator, handler), one.DeleteSource(ctx, storetest.Operator, "shop"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,6 +23,8 @@ type deliveriesCommand struct {
 	Body    deliveriesBody    `cmd:"" help:"Print the body that a handler's transform built for a delivery."`
 	Request deliveriesRequest `cmd:"" help:"Print a curl command that sends a signed copy of a delivery to your own machine, for debugging a handler."`
 	Retry   deliveriesRetry   `cmd:"" help:"Retry failed and parked deliveries immediately. Select them by ID or with filter flags. An ID also ends a delay."`
+	Done    deliveriesDone    `cmd:"" help:"Mark failed and parked deliveries as delivered, without sending them. Select them by ID or with filter flags."`
+	Discard deliveriesDiscard `cmd:"" help:"Discard failed and parked deliveries, without sending them. Select them by ID or with filter flags."`
 }
 
 // listDeliveries prints the deliveries that params selects.
@@ -109,10 +111,13 @@ func (cmd *deliveriesGet) Run(ctx context.Context, c *commandIO, api *client.Cli
 	}
 	return cmd.show(c, found, func(w io.Writer) {
 		deliveryTable(w, []client.Delivery{found.Delivery})
+		if found.Wait != nil {
+			fmt.Fprintf(w, "\n%s\n", waitText(found.Wait))
+		}
 		fmt.Fprintln(w)
 		fmt.Fprintln(w, "FINISHED\tCLASS\tERROR")
-		for _, a := range found.Attempts {
-			fmt.Fprintf(w, "%s\t%s\t%s\n", stamp(a.FinishedAt), a.Class, attemptDetail(a.Error, a.Duration, a.ResponseBody))
+		for _, r := range foldEvents(failures(found.Attempts)) {
+			fmt.Fprintf(w, "%s\t%s\t%s\n", stamp(r.firstAt), *r.Class, r.detail())
 		}
 		for _, o := range found.Outcomes {
 			if o.ResponseBody != nil {
@@ -189,11 +194,33 @@ func (cmd *deliveriesRetry) Run(ctx context.Context, c *commandIO) error {
 	fmt.Fprintln(c.err, "None of these deliveries is FAILED or parked, or waits for a delay.")
 	for _, d := range deliveries {
 		if message = d.Message; d.Status == client.DeliveryStatusWAITING {
-			fmt.Fprintln(c.err, "To see which earlier message it waits for: inboxd handlers blocked", d.Handler)
+			fmt.Fprintln(c.err, "To see which earlier message it waits for: inboxd deliveries get", d.ID)
 		}
 	}
 	fmt.Fprintln(c.err, "To send a finished delivery again: inboxd replay", message)
 	return exitError(exitConflict)
+}
+
+type deliveriesDone struct{ parkedAction }
+
+func (cmd *deliveriesDone) Run(ctx context.Context, c *commandIO) error {
+	cmd.also.Failed = new(true)
+	return cmd.act(ctx, c, client.NewJobActionDone, waitFlags{}, (*client.Client).FinishDelivery)
+}
+
+type deliveriesDiscard struct {
+	parkedAction
+	Waiting bool `help:"Select the waiting deliveries too, which haven't failed. It needs filter flags."`
+}
+
+func (cmd *deliveriesDiscard) Run(ctx context.Context, c *commandIO) error {
+	if cmd.Waiting && cmd.ID != "" {
+		return usageError{errors.New("--waiting needs filter flags instead of an id, such as --handler and --messages")}
+	}
+	if cmd.also.Failed = new(true); cmd.Waiting {
+		cmd.also.Waiting = &cmd.Waiting
+	}
+	return cmd.act(ctx, c, client.NewJobActionDiscard, waitFlags{}, (*client.Client).DiscardDelivery)
 }
 
 // deliveriesOf returns the delivery with this ID or, if id names a message, all deliveries of that message.

@@ -147,7 +147,7 @@ func (f *remoteFlags) runJob(
 			return err
 		}
 		writeSearched(c.err, plan.Searched)
-		explainEmptySelection(c, job.Filter, plan)
+		explainEmptySelection(c, job, plan)
 		return nil
 	}
 	created, err := client.Read[client.Job](api.CreateJob(ctx, job))
@@ -169,7 +169,7 @@ func (f *remoteFlags) runJob(
 		job.DryRun = &dry
 		// The job has succeeded, so a failure to get this hint is ignored.
 		if plan, err := client.Read[client.JobPlan](api.CreateJob(ctx, job)); err == nil {
-			explainEmptySelection(c, job.Filter, plan)
+			explainEmptySelection(c, job, plan)
 		}
 	case job.Action == client.NewJobActionRetry && job.Filter.Failed == nil && job.Filter.Messages == nil &&
 		job.Handlers == nil:

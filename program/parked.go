@@ -65,6 +65,8 @@ type parkedAction struct {
 	jobFlags
 	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 	Note   *string `placeholder:"TEXT" help:"Longer note on this action, recorded in the audit log."`
+
+	also client.JobFilter // its Failed and Waiting select more than parked deliveries
 }
 
 // Validate rejects invalid combinations of flags. kong calls it after parsing.
@@ -87,6 +89,7 @@ func (cmd *parkedAction) act(
 ) error {
 	if cmd.ID == "" {
 		job := client.NewJob{Action: action, Filter: jobFilter(cmd), Reason: cmd.Reason, Note: cmd.Note}
+		job.Filter.Failed, job.Filter.Waiting = cmd.also.Failed, cmd.also.Waiting
 		return cmd.runJob(ctx, c, cmd.jobFlags, wait, job)
 	}
 	api, err := cmd.connect()
@@ -100,7 +103,7 @@ func (cmd *parkedAction) act(
 		}
 		cmd.ClaimSeq = &found.Delivery.ClaimSeq
 	}
-	body := client.ParkedAction{ClaimSeq: *cmd.ClaimSeq, Reason: cmd.Reason, Note: cmd.Note}
+	body := client.ParkedAction{ClaimSeq: *cmd.ClaimSeq, Failed: cmd.also.Failed, Reason: cmd.Reason, Note: cmd.Note}
 	now, err := client.Read[client.Delivery](call(api, ctx, cmd.ID, body))
 	if err != nil {
 		return err

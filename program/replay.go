@@ -17,10 +17,11 @@ import (
 // replayCommand delivers one message again, or creates a job for all messages that match its filter.
 type replayCommand struct {
 	remoteFlags
-	Message   string                  `arg:"" optional:"" help:"The number that inboxd gave the message, or the provider's ID, such as evt_123. Omit it to select messages with filter flags."`
-	ToHandler []string                `placeholder:"NAME,…" help:"Deliver only to these handlers. With filter flags, give just one. If --handler names another handler, its messages are sent to this handler, except those that this handler already received."`
-	Status    *client.JobFilterStatus `placeholder:"S" help:"Status of the messages to replay: DONE, DISCARDED, UNROUTED or DUPLICATE. With a time of delivery, the default is DONE."`
-	Missed    bool                    `help:"Select stored messages that match the handler in --to-handler and that it has never received."`
+	Message    string                  `arg:"" optional:"" help:"The number that inboxd gave the message, or the provider's ID, such as evt_123. Omit it to select messages with filter flags."`
+	ToHandler  []string                `placeholder:"NAME,…" help:"Deliver only to these handlers. With filter flags, give just one. If --handler names another handler, its messages are sent to this handler, except those that this handler already received."`
+	Status     *client.JobFilterStatus `placeholder:"S" help:"Status of the messages to replay: DONE, DISCARDED, UNROUTED or DUPLICATE. With a time of delivery, the default is DONE."`
+	Missed     bool                    `help:"Select stored messages that match the handler in --to-handler and that it has never received."`
+	OutOfOrder bool                    `help:"Select the messages that restore the order at the handler in --handler, after the finding order_broken."`
 	filters.Delivery
 	jobFlags
 	waitFlags
@@ -31,7 +32,8 @@ type replayCommand struct {
 // Validate rejects invalid combinations of flags. kong calls it after parsing.
 func (cmd *replayCommand) Validate() error {
 	many := !reflect.DeepEqual(cmd.Delivery, filters.Delivery{}) || cmd.All || cmd.Pace > 0 ||
-		cmd.Detach || cmd.Status != nil || cmd.Missed
+		cmd.Detach || cmd.Status != nil || cmd.Missed || cmd.OutOfOrder
+	impliesStatus := cmd.Missed || cmd.OutOfOrder || cmd.DeliveredFrom != nil || cmd.DeliveredTo != nil
 	switch {
 	case cmd.Status != nil && *cmd.Status == client.JobFilterStatusMANUALREQUIRED:
 		return errors.New("parked deliveries are retried, not replayed: use inboxd parked retry")
@@ -39,7 +41,9 @@ func (cmd *replayCommand) Validate() error {
 		return errIDOrFilter
 	case cmd.Missed && (cmd.Status != nil || len(cmd.ToHandler) != 1):
 		return errors.New("--missed needs exactly one --to-handler, and can't be combined with --status")
-	case many && cmd.Status == nil && !cmd.Missed && cmd.DeliveredFrom == nil && cmd.DeliveredTo == nil:
+	case cmd.OutOfOrder && (cmd.Handler == nil || cmd.Status != nil):
+		return errors.New("--out-of-order needs --handler, and can't be combined with --status")
+	case many && cmd.Status == nil && !impliesStatus:
 		return errors.New("choose what to replay with --status: DONE, DISCARDED, UNROUTED or DUPLICATE")
 	case many && len(cmd.ToHandler) > 1:
 		return errors.New("--to-handler takes one handler when many messages are replayed")
@@ -53,6 +57,9 @@ func (cmd *replayCommand) Run(ctx context.Context, c *commandIO) error {
 		job.Filter.Status = cmd.Status
 		if cmd.Missed {
 			job.Filter.Missed, cmd.All = &cmd.Missed, false // --missed is a filter itself
+		}
+		if cmd.OutOfOrder {
+			job.Filter.OutOfOrder = &cmd.OutOfOrder
 		}
 		if len(cmd.ToHandler) > 0 {
 			job.ToHandler = &cmd.ToHandler[0]

@@ -14,8 +14,8 @@ import (
 const retryCommand = "inboxd deliveries retry"
 
 // explainEmptySelection explains why a job selected no deliveries. It prints the unfinished deliveries that match the
-// filter, when they are due, and the command that retries them now.
-func explainEmptySelection(c *commandIO, filter client.JobFilter, plan client.JobPlan) {
+// filter, when they are due, and the command that acts on them now.
+func explainEmptySelection(c *commandIO, job client.NewJob, plan client.JobPlan) {
 	if plan.Deliveries > 0 {
 		return
 	}
@@ -40,8 +40,12 @@ func explainEmptySelection(c *commandIO, filter client.JobFilter, plan client.Jo
 		retryable = retryable || u.Status == client.DeliveryStatusFAILED || u.Status == client.DeliveryStatusMANUALREQUIRED
 	}
 	fmt.Fprintln(c.err, "No deliveries were selected. Unfinished deliveries:", strings.Join(unfinished, "; "))
-	if retryable {
-		fmt.Fprintln(c.err, "To retry the failed deliveries now: "+retryCommand+filterArguments(filter))
+	if !retryable {
+		return
+	}
+	fmt.Fprintln(c.err, "To retry the failed deliveries now: "+retryCommand+filterArguments(job.Filter))
+	if ends := job.Action == client.NewJobActionDiscard || job.Action == client.NewJobActionDone; ends {
+		fmt.Fprintf(c.err, "To end them instead: inboxd deliveries %s%s\n", job.Action, filterArguments(job.Filter))
 	}
 }
 

@@ -105,3 +105,37 @@ test('a new handler is offered the stored messages that it matches', async t => 
   await page.getByText('3 deliveries succeeded.').waitFor()
   assert.equal(crm.received.length, 3)
 })
+
+test('a message says why it waits, and the failed one before it can be discarded', async t => {
+  const inboxd = await start(t)
+  const crm = await handler(t, () => 503)
+  await shop(inboxd)
+  await inboxd.call('POST', '/handlers', {
+    name: 'crm',
+    url: crm.url,
+    sources: ['shop'],
+    ordering: 'key',
+    backoff_base: '1h'
+  })
+  for (const id of ['first', 'second']) await post(inboxd, { id, type: 'order.paid', key: '57' })
+  const failed = await until(async () => (await inboxd.call('GET', '/deliveries?status=FAILED')).items[0])
+  const [waiting] = (await inboxd.call('GET', '/deliveries?status=WAITING')).items
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/messages/' + waiting.message })
+  const waits = page.locator('.delivery .waits')
+  await waits.getByText('which has the same ordering key and has failed. The next attempt is due').waitFor()
+  await look(page, 'message-waits')
+
+  await waits.getByRole('link', { name: `message ${failed.message}` }).click()
+  await waits.getByText('It has failed, and waits for its retry.').waitFor()
+  await page.getByRole('button', { name: 'Discard…' }).click()
+  await page.getByRole('dialog').getByLabel('Reason').fill('a test order')
+  await page.getByRole('dialog').getByRole('button', { name: 'Discard' }).click()
+  await page.locator('header.top').getByText('Discarded').waitFor()
+  await page.locator('.timeline').getByText('a test order').first().waitFor()
+
+  await page.goto('/console/sources/shop')
+  await page.getByRole('button', { name: 'Change…', exact: true }).click()
+  await page.getByLabel('Tenant key').fill('{json:shop}')
+  await page.getByRole('button', { name: 'Save' }).click()
+  await page.getByRole('note').getByText('The handler crm has 1 unfinished delivery').waitFor()
+})

@@ -27,6 +27,29 @@ function Retried({ d, seq }: { d: Delivery; seq: number }): JSX.Element | null {
   return failed ? <b class="bad">Failed again</b> : <b>Waiting for the response…</b>
 }
 
+// Waits says why a delivery isn't being sent, behind which message, and until when.
+function Waits({ of: { reason, behind, until } }: { of: Schemas['Wait'] }): JSX.Element {
+  const name = `message ${behind}`
+  const [before, after] = behind === undefined ? [reason] : reason.split(name)
+  return (
+    <p class="waits">
+      {before}
+      {after === undefined ? null : (
+        <a class="link" href={link('/messages/' + behind)}>
+          {name}
+        </a>
+      )}
+      {after}
+      {until === undefined ? null : (
+        <>
+          {' The next attempt is due '}
+          <Time at={until} relative />.
+        </>
+      )}
+    </p>
+  )
+}
+
 // DeliveryCard shows each attempt as a step, with the delay between steps. Consecutive equal failures are one step.
 export function DeliveryCard({
   d,
@@ -48,9 +71,10 @@ export function DeliveryCard({
   const [sending, setSending] = useState(false)
   const seq = retried?.replay_no === d.replay_no ? retried.claim_seq : undefined
   const queued = d.status === 'PENDING' || d.status === 'WAITING'
+  const waits = queued || d.status === 'FAILED'
   const detail = useLoad(
-    async signal => (queued ? await call('get', '/deliveries/{id}', { path: { id: d.id }, signal }) : undefined),
-    `${d.id} ${d.status}`,
+    async signal => (waits ? await call('get', '/deliveries/{id}', { path: { id: d.id }, signal }) : undefined),
+    `${d.id} ${d.status} ${d.claim_seq}`,
     queued ? 1500 : 0
   )
   const hold = queued ? detail.data?.hold : undefined
@@ -88,7 +112,7 @@ export function DeliveryCard({
             Retry now
           </button>
         ) : null}
-        {d.status === 'MANUAL_REQUIRED' && may ? (
+        {(d.status === 'MANUAL_REQUIRED' || d.status === 'FAILED') && may ? (
           <>
             <button type="button" onClick={() => ask('done')}>
               Mark as delivered…
@@ -120,6 +144,7 @@ export function DeliveryCard({
           <Retried d={d} seq={seq} />
         )}
       </div>
+      {waits && detail.data?.wait !== undefined ? <Waits of={detail.data.wait} /> : null}
       {last === undefined || (kind === 'done' && !last.response_body) ? null : (
         <div class="answer">
           <b>{kind === 'done' ? `answered ${last.response_status}` : last.detail}</b>

@@ -23,6 +23,7 @@ export function commandOf(
     action,
     ...(f.all === true ? ['--all'] : []),
     ...(f.missed === true ? ['--missed'] : []),
+    ...(f.waiting === true ? ['--waiting'] : []),
     ...(f.notices === false ? ['--no-notices'] : []),
     ...flags({
       status: f.message_status?.join() ?? (action === 'replay' ? f.status : undefined),
@@ -68,7 +69,7 @@ export function titleOf(job: Job): string {
   const kind = f.missed === true ? 'missed' : kinds[f.status as keyof typeof kinds]
   return [
     action === 'done' ? 'Mark' : verbs[action],
-    action === 'replay' ? kind : failed ? 'failed and parked' : 'parked',
+    action === 'replay' ? kind : f.waiting === true ? 'unfinished' : failed ? 'failed and parked' : 'parked',
     action === 'replay' ? 'messages' : 'deliveries',
     handlers.length > 0 && handlersText(action, handlers),
     action === 'done' && 'as delivered'

@@ -55,7 +55,8 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
   const act = async (verb: 'retry' | 'done' | 'discard', d: Delivery, reason: string) => {
     setConflict(undefined)
     try {
-      await call('post', `/deliveries/{id}/${verb}`, { path: { id: d.id }, body: { claim_seq: d.claim_seq, reason } })
+      const body = { claim_seq: d.claim_seq, reason, ...(d.status === 'FAILED' && { failed: true }) }
+      await call('post', `/deliveries/{id}/${verb}`, { path: { id: d.id }, body })
     } catch (e) {
       if (!(e instanceof ApiError) || e.problem.status !== 409) throw e
       setConflict([d.id, e])

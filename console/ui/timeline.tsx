@@ -13,7 +13,7 @@ type Event = Schemas['Event']
 
 // A Row is one event, or consecutive equal failures of one delivery. It has the first failure and the time of the
 // last.
-type Row = Event & { times: number; until: string }
+type Row = Event & { times: number; extras: number; until: string }
 
 // fold merges consecutive equal failures of each delivery. Events of other deliveries don't interrupt a run.
 export function fold(events: Event[]): Row[] {
@@ -24,9 +24,10 @@ export function fold(events: Event[]): Row[] {
     const equal = (['kind', 'detail', 'class', 'sent_body', 'sent_size'] as const).every(f => row?.[f] === e[f])
     if (e.kind === 'failed' && row !== undefined && equal) {
       row.times++
+      row.extras += e.extra ? 1 : 0
       row.until = e.at
     } else {
-      rows.push({ ...e, times: 1, until: e.at })
+      rows.push({ ...e, times: 1, extras: e.extra ? 1 : 0, until: e.at })
       latest.set(e.delivery, rows.at(-1)!)
     }
   }
@@ -69,7 +70,8 @@ const words: Record<Exclude<Event['kind'], 'acted'>, [title: string, before?: st
 // titleOf names an operator's action by its verb, such as "Retried".
 function titleOf(e: Row): [title: string, before?: string] {
   if (e.kind === 'acted') return [capital(actionWords(e.detail ?? '')[1]), 'for']
-  return e.times > 1 ? [`${e.times} attempts failed`, 'at'] : (words[e.kind] ?? [capital(e.kind)])
+  if (e.times > 1) return [`${e.times} attempts failed`, 'at']
+  return e.extra ? ['Extra attempt failed', 'at'] : (words[e.kind] ?? [capital(e.kind)])
 }
 
 export function Timeline({ events, start }: { events: Event[]; start: string }): JSX.Element {
@@ -135,6 +137,7 @@ function Entry({ of: e, after }: { of: Row; after: string }): JSX.Element {
           {e.times > 1 ? (
             <>
               , last at <Time at={e.until} />
+              {e.extras > 0 ? `; ${e.extras} of them extra, which used up no retry` : ''}
             </>
           ) : null}
         </small>

@@ -235,6 +235,9 @@ func repair(r *run) {
 	}
 	for _, line := range []string{
 		"parked retry --handler refusing --dry-run",
+		"deliveries done --handler refusing --dry-run",
+		"deliveries discard --handler refusing --waiting --dry-run",
+		"replay --handler app --out-of-order --dry-run",
 		"parked discard $PARKED --reason test",
 		"parked retry $PARKED",
 		"quarantine verify $REFUSED",

@@ -31,7 +31,8 @@ func newPausedApp(t *testing.T, provider string) *pausedApp {
 	a.provider = registerMock(t, i, "shop", provider, "", settings)
 	registerMock(t, i, "other", "stripe", "", nil)
 	a.url, a.next = newRecorder(t, nil)
-	i.Expect(t, 0, "handlers create app --as-provider --ordering key --pass-rejected --paused --source shop --to "+a.url)
+	i.Expect(t, 0, "handlers create app --as-provider --ordering key --pass-rejected --paused --source shop "+
+		"--to "+a.url)
 	for n := range 3 {
 		if number := a.provider.send(t, i, time.Now().Add(-time.Hour)); n == 0 {
 			a.first = number
@@ -42,7 +43,9 @@ func newPausedApp(t *testing.T, provider string) *pausedApp {
 
 func (a *pausedApp) awaitFinished(t *testing.T) {
 	t.Helper()
-	rig.Eventually(t, "all deliveries finish", func() bool { return a.world.Count(t, `SELECT count(*) FROM delivery`) == 0 })
+	rig.Eventually(t, "all deliveries finish", func() bool {
+		return a.world.Count(t, `SELECT count(*) FROM delivery`) == 0
+	})
 }
 
 // secretsKept runs the leader's task as if some time had passed, and counts the secrets of deleted sources.
@@ -124,7 +127,7 @@ func TestABacklogIsSignedOnlyForItsDestination(t *testing.T) {
 	a := newPausedApp(t, "stripe")
 	elsewhere, next := newRecorder(t, func(received) int { return http.StatusBadRequest })
 	a.Expect(t, 0, "sources delete shop")
-	a.Expect(t, 0, "handlers change app --to "+elsewhere, "3 unfinished deliveries", "signed only for the URL that it had")
+	a.Expect(t, 0, "handlers change app --to "+elsewhere, "3 unfinished deliveries", "signed only for the URL")
 	a.Expect(t, 0, "handlers resume app")
 	if isFresh(next()) {
 		t.Error("another URL has got a fresh signature")
@@ -163,13 +166,15 @@ func TestChangesNameWhatTheyAffect(t *testing.T) {
 		a.world.Exec(t, `UPDATE `+table+` SET received_at = '2020-01-01 12:00Z'`)
 	}
 	const backlog = "The handler app has 3 unfinished deliveries"
-	secret := func(text string) string { return " --secret-file " + rig.TempFile(t, "whsec_Yx3kQ9mVb7Lr2TnW8cZd5"+text) }
+	secret := func(text string) string {
+		return " --secret-file " + rig.TempFile(t, "whsec_Yx3kQ9mVb7Lr2TnW8cZd5"+text)
+	}
 	for _, change := range [][]string{
 		{"sources change shop" + secret("one"), backlog, "signed with the source's current secret"},
-		{"sources secrets rotate shop --overlap 0s" + secret("two"), backlog, "signed with the source's current secret"},
+		{"sources secrets rotate shop --overlap 0s" + secret("two"), backlog, "the source's current secret"},
 		{`sources change shop --settings {"ordering_key":"{json:id}"}`, backlog, "keep their ordering keys"},
 		{"sources change shop --tenant-key {json:account}", backlog, "keep their ordering keys"},
-		{"sources change shop --variant objects", backlog, "former provider or variant"},
+		{"sources change shop --variant v1", backlog, "former provider or variant"},
 		{"sources change shop --message-days 7", "3 messages beyond", "--message-days 0 --outcome-days 0 --key-days 0"},
 		{"handlers change app --type invoice.paid", backlog, "select only new messages"},
 		{"handlers change app --max-age 1h", backlog, "are parked"},

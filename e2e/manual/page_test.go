@@ -62,7 +62,8 @@ func blocksOf(text string) (blocks []block) {
 
 var (
 	continuedLine  = regexp.MustCompile(`[\\|]\n`)
-	readingCommand = regexp.MustCompile(`^(cat|grep|sort|tail|wc) [^>]*$|^inboxd (.* --dry-run\b|` +
+	readingCommand = regexp.MustCompile(`^(cat|grep|sort|tail|wc) [^>]*$|^curl .* "\$AUTH" "\$API[^"]*" \| |` +
+		`^inboxd (.* --dry-run\b|` +
 		`(audit|check|doctor|lookup|stats|system)\b|(\w+ )+(list|get|show|timeline|causes|reasons|status|unregistered)\b)`)
 )
 

@@ -27,6 +27,12 @@ var operateScenes = scenes{
 		r.answer(http.StatusOK)
 	},
 
+	"guides/use-the-api#find-failed-messages": func(t *testing.T, r *reader) {
+		r.answer(http.StatusServiceUnavailable)
+		r.run(t, "inboxd handlers change ledger --backoff-base 1h")
+	},
+	"guides/use-the-api#send-them-again": func(_ *testing.T, r *reader) { r.answer(http.StatusOK) },
+
 	"guides/replay-after-a-bug": func(t *testing.T, r *reader) { r.run(t, "inboxd send shop --count 2") },
 	"guides/replay-after-a-bug#replay-them": func(t *testing.T, r *reader) {
 		r.serve(func(w http.ResponseWriter, req *http.Request) {

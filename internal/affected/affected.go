@@ -15,7 +15,9 @@ import (
 )
 
 // BySource returns the warnings for a changed source. signs says whether handlers with as_provider use its secrets.
-func BySource(ctx context.Context, conn pg.Conn, within *inbox.Reach, before, after *inbox.Source, signs bool) []string {
+func BySource(
+	ctx context.Context, conn pg.Conn, within *inbox.Reach, before, after *inbox.Source, signs bool,
+) []string {
 	var (
 		isGone       = func(s inbox.Secret) bool { return !slices.Contains(after.Secrets, s) }
 		newSecret    = signs && slices.ContainsFunc(before.Secrets, isGone)
@@ -32,16 +34,16 @@ func BySource(ctx context.Context, conn pg.Conn, within *inbox.Reach, before, af
 	}
 	for _, b := range backlogs {
 		if b.AsProvider && newSecret {
-			warnings = append(warnings, b.String()+" They are now signed with the source's current secret, so the app "+
-				"refuses them until it has that secret too. Then send them: inboxd deliveries retry --handler "+b.Handler)
+			warnings = append(warnings, b.String()+" They are now signed with the source's current secret, so the "+
+				"app refuses them until it has that too. Then run: inboxd deliveries retry --handler "+b.Handler)
 		}
 		if b.AsProvider && newScheme {
-			warnings = append(warnings, b.String()+" They were received with the former provider or variant, but are now "+
-				"sent by the rules of the new one. If the app refuses them, change back until they have finished.")
+			warnings = append(warnings, b.String()+" They were received with the former provider or variant, but "+
+				"are now sent by the new one's rules. If the app refuses them, change back until they have finished.")
 		}
 		if b.Ordered && mayChangeKey {
-			warnings = append(warnings, b.String()+" They keep their ordering keys, so new messages with other keys can "+
-				"overtake them. To keep the order, change back until they have finished.")
+			warnings = append(warnings, b.String()+" They keep their ordering keys, so new messages with other keys "+
+				"can overtake them. To keep the order, change back until they have finished.")
 		}
 	}
 	return warnings
@@ -68,9 +70,9 @@ func byRetention(ctx context.Context, conn pg.Conn, before, after *inbox.Source)
 	if n == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("The source has %s beyond the new retention. Unless a delivery is unfinished, they are "+
-		"deleted within an hour, and can't be replayed. To keep them: inboxd sources change %s --message-days %d "+
-		"--outcome-days %d --key-days %d", count(n, "message", "messages"), after.Name,
+	return []string{fmt.Sprintf("The source has %s beyond the new retention. Unless a delivery is unfinished, "+
+		"they are deleted within an hour, and can't be replayed. To keep them: inboxd sources change %s "+
+		"--message-days %d --outcome-days %d --key-days %d", count(n, "message", "messages"), after.Name,
 		was.MessageDays, was.OutcomeDays, was.KeyDays)}
 }
 
@@ -112,8 +114,8 @@ func ByHandler(ctx context.Context, conn pg.Conn, before, after *inbox.Handler) 
 		isLost := isFormer && !b.Deleted && before.SubscribesTo(b.Source)
 		switch {
 		case isFormer && after.AsProvider && moved:
-			warnings = append(warnings, b.String()+" The handler no longer has that source, so they are signed only for "+
-				"the URL that it had then. If the app refuses them, use that URL until they have finished.")
+			warnings = append(warnings, b.String()+" The handler no longer has that source, so they are signed only "+
+				"for the URL that it had then. If the app refuses them, use that URL until they have finished.")
 		case isLost && before.AsProvider && after.AsProvider:
 			warnings = append(warnings, b.String()+" They are still sent. "+stillSigned)
 		case isLost:

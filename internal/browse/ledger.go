@@ -79,7 +79,7 @@ const listAttempts = `
 SELECT l.id, l.handler_id, coalesce((SELECT name FROM handler AS h WHERE h.id = l.handler_id), ''),
        coalesce((SELECT name FROM source AS s WHERE s.id = l.source_id), ''),
        l.finished_at, l.claim_seq, l.replay_no, l.retry_count, l.stale, l.response_status, l.duration, l.class, l.error,
-       l.owner, l.response_body, l.n, l.wanted
+       l.owner, l.response_body, l.extra IS TRUE, l.n, l.wanted
 FROM (
     SELECT *, row_number() OVER (ORDER BY finished_at DESC, id DESC, handler_id DESC, claim_seq DESC) AS n,
            (@source::bigint = 0 OR source_id = @source) AND (@handler::bigint = 0 OR handler_id = @handler)
@@ -115,7 +115,7 @@ func scanAttemptEntry(row pgx.CollectableRow) (e entry[inbox.AttemptEntry], err 
 	)
 	err = row.Scan(&a.Message, &a.DeliveryID.Handler, &a.Handler, &a.Source, &a.FinishedAt,
 		&a.ClaimSeq, &a.ReplayNo, &a.RetryCount, &a.Stale, &a.ResponseStatus, &duration, &class,
-		&a.Error, &a.Owner, &a.ResponseBody, &e.number, &e.wanted)
+		&a.Error, &a.Owner, &a.ResponseBody, &a.Extra, &e.number, &e.wanted)
 	a.Duration, a.Class = pg.OrZero(duration), inbox.Class(class)
 	e.at = inbox.LedgerPosition{FinishedAt: a.FinishedAt, DeliveryID: a.DeliveryID, ClaimSeq: a.ClaimSeq}
 	return e, err

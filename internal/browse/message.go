@@ -79,7 +79,7 @@ func DeliveryState(ctx context.Context, conn pg.Conn, id inbox.DeliveryID) (inbo
 const (
 	readAttempts = `
 SELECT finished_at, claim_seq, replay_no, retry_count, stale, response_status, duration, class, error, owner,
-       response_body
+       response_body, extra IS TRUE
 FROM attempt
 WHERE id = @id AND handler_id = @handler AND finished_at >= @since
 ORDER BY finished_at DESC, claim_seq DESC LIMIT 1000`
@@ -107,7 +107,7 @@ func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.Deliver
 			class    string
 		)
 		err = row.Scan(&a.FinishedAt, &a.ClaimSeq, &a.ReplayNo, &a.RetryCount, &a.Stale, &a.ResponseStatus, &duration,
-			&class, &a.Error, &a.Owner, &a.ResponseBody)
+			&class, &a.Error, &a.Owner, &a.ResponseBody, &a.Extra)
 		a.Duration, a.Class = pg.OrZero(duration), inbox.Class(class)
 		return a, err
 	})

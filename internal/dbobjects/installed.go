@@ -24,7 +24,7 @@ type Querier interface {
 
 const (
 	// readInstallation also lists detached partitions, which retention drops later. Such a table has a partition's name
-	// and the parent's columns.
+	// and the parent's first columns. It lacks those that a migration has added since.
 	readInstallation = `
 SELECT current_database(), n.nspname, current_user, pg_get_userbyid(m.relowner),
        coalesce(has_table_privilege(to_regclass('goose_db_version'), 'SELECT'), false),
@@ -32,7 +32,8 @@ SELECT current_database(), n.nspname, current_user, pg_get_userbyid(m.relowner),
               FROM pg_class AS c JOIN pg_class AS p ON p.relnamespace = n.oid AND p.relname = left(c.relname, -9)
               WHERE c.relnamespace = n.oid AND c.relkind = 'r' AND NOT c.relispartition
                 AND c.relname ~ '^(inbox_message|outcome|attempt)_[0-9]{8}$'
-                AND NOT EXISTS (SELECT attname FROM pg_attribute WHERE attrelid = p.oid AND NOT attisdropped
+                AND NOT EXISTS (SELECT attname FROM pg_attribute
+                                WHERE attrelid = p.oid AND attnum <= 8 AND NOT attisdropped
                                 EXCEPT SELECT attname FROM pg_attribute WHERE attrelid = c.oid))
 FROM pg_class AS m JOIN pg_namespace AS n ON n.oid = m.relnamespace
 WHERE m.oid = to_regclass('inbox_message') AND m.relkind = 'p'`

@@ -49,7 +49,7 @@ func TestOpenAPIHasTheTable(t *testing.T) {
 		{"/messages", filters.Common{}, "status order cursor limit"},
 		{"/export/messages", filters.Common{}, "status"},
 		{"/deliveries", filters.Set{}, "status job skipped cursor limit"},
-		{"JobFilter", filters.Set{}, "status message_status failed missed all"},
+		{"JobFilter", filters.Set{}, "status message_status failed waiting missed out_of_order all"},
 		{"ErasureFilter", filters.Common{}, "status"},
 	} {
 		var got []string

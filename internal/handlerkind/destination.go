@@ -71,7 +71,8 @@ func findTwins(handlers []*inbox.Handler, twins map[string]string) {
 		for _, s.source = range sources {
 			for _, s.messageType = range types {
 				if other := first[s]; other != nil && other != h && other.Credentials.Equal(h.Credentials) {
-					twins[h.Name], twins[other.Name] = cmp.Or(twins[h.Name], other.Name), cmp.Or(twins[other.Name], h.Name)
+					twins[h.Name] = cmp.Or(twins[h.Name], other.Name)
+					twins[other.Name] = cmp.Or(twins[other.Name], h.Name)
 				}
 			}
 		}

@@ -191,7 +191,7 @@ WITH chosen AS (
     SELECT d.* FROM chosen AS c CROSS JOIN LATERAL (
         SELECT * FROM delivery
         WHERE (id, handler_id) = (c.id, c.handler_id) AND claim_seq = c.claim_seq
-          AND ` + pg.ShownStatus + ` IN ('MANUAL_REQUIRED', 'FAILED')
+          AND ` + pg.ShownStatus + ` = ANY ((SELECT @statuses::text[])::text[])
           AND (SELECT deleted_at IS NULL FROM handler WHERE id = c.handler_id)
         LIMIT 1 FOR UPDATE
     ) AS d
@@ -217,8 +217,8 @@ SELECT count(*) FROM moved`
 )` + linkMoved + `, audited AS (` + pg.AuditParked + `), ledger AS (
     INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
                          max_retry_count, result, ordering_key, last_error)
-    SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, retry_count + 1, max_retry_count,
-           @result, ordering_key, coalesce(nullif(@error::text, ''), last_error)
+    SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, ` + pg.UsedAttempts + `,
+           max_retry_count, @result, ordering_key, coalesce(nullif(@error::text, ''), last_error)
     FROM moved
 )
 SELECT count(*) FROM moved`
@@ -448,6 +448,7 @@ func (db *DB) moveChosen(
 	if j.Action == inbox.JobReplay { // its plan omits partitions
 		err = tx.QueryRow(ctx, statement, pg.Planned, args).Scan(&moved)
 	} else {
+		args["statuses"] = actedOn(j)
 		err = pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
 			batch.Queue(statement, args).QueryRow(func(row pgx.Row) error { return row.Scan(&moved) })
 		})

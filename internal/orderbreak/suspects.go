@@ -136,8 +136,43 @@ WHERE resend <> '{}' AND (@handlers::bigint[] IS NULL OR handler_id = ANY (@hand
   AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
 ORDER BY broken_at DESC, id DESC LIMIT 1000`
 
+	readOfHandler = `
+SELECT id, received_at FROM order_break
+WHERE handler_id = @handler AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
+ORDER BY broken_at DESC NULLS LAST, id DESC LIMIT 1000`
+
 	mostResent = 500 // the limit of the filter by numbers
 )
+
+// withResent adds the messages of one object to a sorted list. It leaves all of them out if the list would get too
+// long, because a part of them would end in a stale state.
+func withResent(list, resend []int64) (_ []int64, fits bool) {
+	if both := slices.Compact(slices.Sorted(slices.Values(slices.Concat(list, resend)))); len(both) <= mostResent {
+		return both, true
+	}
+	return list, false
+}
+
+// ToResend returns the messages that restore a handler's order now. Unlike Measure, it doesn't rely on the leader's
+// latest examination.
+func ToResend(ctx context.Context, conn pg.Conn, within *inbox.Reach, handler int64) (messages []int64, err error) {
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"handler": handler})
+	delete(args, "handlers")
+	rows, _ := conn.Query(ctx, readOfHandler, pg.Planned, args)
+	suspects, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s suspect, err error) {
+		err = row.Scan(&s.Message, &s.ReceivedAt)
+		return s, err
+	})
+	for i := 0; i < len(suspects) && len(messages) < mostResent && err == nil; i++ {
+		var latest []acceptance
+		latest, err = readAcceptances(ctx, conn, readNewest, suspects[i].Message, suspects[i].ReceivedAt, &handler)
+		messages, _ = withResent(messages, toResend(suspects[i].Message, latest))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("choose the messages that restore the order: %w", pg.MapError(err))
+	}
+	return messages, nil
+}
 
 // Measure returns the known breaks of order, by handler.
 func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]tally.OrderBreaks, error) {
@@ -154,11 +189,9 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 			b = tally.OrderBreaks{Latest: late, At: at}
 		}
 		b.Count++
-		if both := slices.Compact(slices.Sorted(slices.Values(slices.Concat(b.Resend, resend)))); len(both) <= mostResent {
-			b.Resend = both
-		} else {
-			b.More = true
-		}
+		var fits bool
+		b.Resend, fits = withResent(b.Resend, resend)
+		b.More = b.More || !fits
 		all[handler] = b
 		return nil
 	})

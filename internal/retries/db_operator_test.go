@@ -103,11 +103,16 @@ func (a *passingApp) operatorActions() map[string]func(shownDelivery) (any, erro
 		"replay the first message": func(shownDelivery) (any, error) { return a.Replay(ctx, by, 1, nil) },
 		"discard":                  finish(inbox.Discarded),
 		"mark as done":             finish(inbox.Done),
-		"retry all failed":         job(inbox.JobRetry, inbox.Failed),
-		"retry all parked":         job(inbox.JobRetry),
-		"discard all parked":       job(inbox.JobDiscard),
-		"pause and resume":         change(expireProbes),
-		"turn passing off":         change(`UPDATE handler SET pass_rejected = false`),
+		"discard if failed": func(d shownDelivery) (any, error) {
+			return a.FinishFailed(ctx, by, d.DeliveryID, d.ClaimSeq, inbox.Discarded)
+		},
+		"mark all failed as done": job(inbox.JobDone, inbox.Failed),
+		"discard all unfinished":  job(inbox.JobDiscard, inbox.Failed, inbox.Pending, inbox.Waiting),
+		"retry all failed":        job(inbox.JobRetry, inbox.Failed),
+		"retry all parked":        job(inbox.JobRetry),
+		"discard all parked":      job(inbox.JobDiscard),
+		"pause and resume":        change(expireProbes),
+		"turn passing off":        change(`UPDATE handler SET pass_rejected = false`),
 	}
 }
 

@@ -63,3 +63,13 @@ func InboxdInPath(t *testing.T, more ...string) []string {
 	}
 	return append(append(os.Environ(), AsInboxd+"=1", "PATH="+dir+":"+os.Getenv("PATH")), more...)
 }
+
+// Shell runs a command line in a shell, as an operator would paste it, and fails the test unless it succeeds.
+func (i *Instance) Shell(t *testing.T, line string) {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), "sh", "-c", line)
+	command.Env = InboxdInPath(t, "INBOXD_URL="+i.Admin, "INBOXD_TOKEN="+i.Token)
+	if out, err := command.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", line, err, out)
+	}
+}
