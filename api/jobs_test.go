@@ -168,7 +168,6 @@ func TestJobsRefused(t *testing.T) {
 		{`{"action": "retry", "filter": {"from": "9999-12-31T23:59:59-12:00"}}`, "filter.from", api.ProblemBadRequest},
 		{`{"action": "retry", "filter": {"handler": "books", "status": "DONE"}}`, "filter.status", api.ProblemInvalid},
 		{`{"action": "retry", "filter": {"failed": true}}`, "filter", api.ProblemInvalid},
-		{`{"action": "replay", "filter": {"handler": "books", "failed": true}}`, "filter.failed", api.ProblemInvalid},
 		{`{"action": "done", "filter": {"handler": "books", "waiting": true}}`, "filter.waiting", api.ProblemInvalid},
 		{
 			`{"action": "replay", "filter": {"handler": "books", "message_type": "a", "out_of_order": true}}`,

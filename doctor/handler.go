@@ -234,8 +234,8 @@ func (v *verdict) sentTwice(h *inbox.Handler, twin string) {
 	if twin != "" {
 		v.advise(severityNote, "sent_twice",
 			"Messages arrive twice, because the handlers "+h.Name+" and "+twin+" send them to the same URL",
-			"That happens if a handler is renamed in a file and applied without --prune. Delete the one that you don't "+
-				"need. That discards its unfinished deliveries, so let those from before the other's creation finish first.",
+			"That happens if a handler is renamed in a file and applied without --prune. Delete the one that you "+
+				"don't need. That discards its unfinished deliveries, so let an earlier backlog finish first.",
 		).addCommand("inboxd handlers delete HANDLER")
 	}
 }
@@ -265,7 +265,7 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 		effect += " It answers 429, so set the handler's --rate-limit to what it can take."
 	}
 	if v.Extent != health.NoneGetsThrough {
-		effect += failingTypes(m.Types.Failing) + filterAdvice(h, m.Types.Unwanted)
+		effect += failingTypes(m.Types.Failing) + unwantedHint(h, m.Types)
 	}
 	f := v.report(severityError, "handler_failing",
 		"The handler "+h.Name+" is failing: "+cmp.Or(m.lastError(), "its latest attempts have failed"), effect)
@@ -286,6 +286,7 @@ func (v *verdict) deliveriesFailed(h *inbox.Handler, m *handlerVitals) {
 	}
 	v.report(severityWarning, kind, fmt.Sprintf("%s failed at the handler %s: %s",
 		formatCount(m.Backlog[inbox.Failed], "delivery has", "deliveries have"), h.Name, m.failed.Error),
-		effect+" inboxd will retry the failed deliveries by "+formatTime(m.failed.Next)+". You can also retry them now.",
+		effect+" inboxd will retry the failed deliveries by "+formatTime(m.failed.Next)+
+			". You can also retry them now."+unwantedHint(h, m.Types),
 	).addActions(retryAll(h.Name))
 }

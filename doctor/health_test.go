@@ -229,8 +229,8 @@ func TestTroubleOfABadMessage(t *testing.T) {
 // TestExtentOfAFailure: a handler that always rejects most of its messages must not hide an outage.
 func TestExtentOfAFailure(t *testing.T) {
 	t.Parallel()
-	const named = `These types fail: "charge.updated". If the handler doesn't need a type, filter it out: ` +
-		`inboxd handlers change app --expression 'message_type != "charge.updated"'`
+	const named = `These types fail: "charge.updated". If it doesn't need a type that it always rejects, see the ` +
+		`commands in: inboxd handlers get app`
 	for _, test := range []struct {
 		name, kinds, says string
 		doneAgo           int
@@ -258,13 +258,14 @@ func TestExtentOfAFailure(t *testing.T) {
 
 func TestFilterAdviceIsNotRepeated(t *testing.T) {
 	t.Parallel()
-	const filter = `message_type != "a" && message_type != "b"`
-	h, unwanted := &inbox.Handler{Name: "app"}, []string{"a", "b"}
-	if got := filterAdvice(h, unwanted); !strings.HasSuffix(got, "'"+filter+"'") {
+	const filter = `(message_type != "c" || body.live) && !(message_type in ["a", "b"])`
+	h := &inbox.Handler{Name: "app", MessageTypes: []string{"?"}, Expression: `message_type != "c" || body.live`}
+	unwanted := []string{"a", "b", "not subscribed"}
+	if got := withoutTypes(h, unwanted); got != filter {
 		t.Errorf("the advice is %q, want the filter %s", got, filter)
 	}
 	h.Expression = filter
-	if got := filterAdvice(h, unwanted); got != "" {
+	if got := withoutTypes(h, unwanted); got != filter {
 		t.Errorf("after its command, the advice is %q", got)
 	}
 }

@@ -2,10 +2,13 @@ package doctor
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/lib/typelist"
 )
 
@@ -42,22 +45,73 @@ func failingTypes(types []string) string {
 	return " These types fail: " + strings.Join(names, ", ") + "."
 }
 
-// filterAdvice is like failingTypes, for the command that filters out the unwanted types which the handler still gets.
-func filterAdvice(h *inbox.Handler, unwanted []string) string {
-	var conditions []string
-	for _, messageType := range unwanted {
-		condition := "message_type != " + strconv.Quote(messageType)
-		if messageType != "" && !strings.Contains(h.Expression, condition) {
-			conditions = append(conditions, condition)
-		}
-	}
-	if len(conditions) == 0 {
+// unwantedHint is like failingTypes, for a sentence that leads from an alert to the finding of rejectedTypes.
+func unwantedHint(h *inbox.Handler, types tally.Types) string {
+	if !slices.ContainsFunc(types.Unwanted, func(t string) bool { return t != "" }) {
 		return ""
 	}
-	filter := strings.Join(conditions, " && ")
+	return " If it doesn't need a type that it always rejects, see the commands in: inboxd handlers get " + h.Name
+}
+
+// rejectedTypes offers to stop sending the types that a handler never accepts. Its commands drop events, and the app
+// may just have a bug. So they are a note of their own, without a button, and no step of the finding about failures.
+func (v *verdict) rejectedTypes(h *inbox.Handler, types tally.Types, sources []*inbox.Source) {
+	unwanted := slices.DeleteFunc(slices.Clone(types.Unwanted), func(t string) bool { return t == "" })
+	if len(unwanted) == 0 {
+		return
+	}
+	list := quotedList(unwanted)
+	f := v.advise(severityNote, "types_rejected",
+		"The handler "+h.Name+" accepts other messages, but has rejected all of these types: "+list,
+		"If it needs them, fix it and retry. Otherwise run these commands. They stop the types from being sent to "+
+			"it or reported as unrouted, and discard their unfinished deliveries.")
+	for _, s := range sources {
+		globs := slices.Clone(s.IgnoreUnrouted)
+		for _, messageType := range unwanted {
+			if slices.Contains(types.Sources, s.ID) && !s.IgnoresUnrouted(messageType) {
+				globs = append(globs, literalGlob.Replace(messageType))
+			}
+		}
+		if len(globs) > len(s.IgnoreUnrouted) && len(globs) <= maxIgnoredTypes {
+			f.addCommand(ignoreUnrouted(s.Name, globs).Command)
+		}
+	}
+	if filter := withoutTypes(h, unwanted); filter != h.Expression {
+		f.addCommand("inboxd handlers change " + h.Name + " --expression " + ShellWord(filter))
+	}
+	f.addCommand("inboxd deliveries discard --handler " + h.Name + " --waiting --expression " +
+		ShellWord("message_type in ["+list+"]") + " --reason 'the handler does not need this type'")
+}
+
+// withoutTypes returns the handler's expression, with a condition against those of the types that it still gets.
+func withoutTypes(h *inbox.Handler, types []string) string {
+	types = slices.DeleteFunc(slices.Clone(types), func(t string) bool {
+		subscribes := slices.ContainsFunc(h.MessageTypes, func(glob string) bool { return inbox.Match(glob, t) })
+		return !subscribes || excludes(h.Expression, t)
+	})
+	if len(types) == 0 {
+		return h.Expression
+	}
+	filter := "!(message_type in [" + quotedList(types) + "])"
 	if h.Expression != "" {
 		filter = "(" + h.Expression + ") && " + filter
 	}
-	return " If the handler doesn't need a type, filter it out: inboxd handlers change " + h.Name + " --expression " +
-		ShellWord(filter)
+	return filter
+}
+
+var exclusion = regexp.MustCompile(`!\(message_type in \[.*?\]\)`)
+
+// excludes reports whether an expression has a condition of withoutTypes against the type.
+func excludes(expression, messageType string) bool {
+	return slices.ContainsFunc(exclusion.FindAllString(expression, -1), func(condition string) bool {
+		return strings.Contains(condition, strconv.Quote(messageType))
+	})
+}
+
+func quotedList(texts []string) string {
+	quoted := make([]string, len(texts))
+	for i, text := range texts {
+		quoted[i] = strconv.Quote(text)
+	}
+	return strings.Join(quoted, ", ")
 }

@@ -153,7 +153,7 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 	}
 	g.asProvider = &asprovider.Builder{
 		Sheets: g.catalog, Snapshot: g.snapshots.Current, Clock: g.snapshots.Now, PublicURL: g.cfg.Settings.PublicURL,
-		MaySend: func(reference string) bool { return referenceAllowed(g.cfg.Settings.CredentialRefs, reference) },
+		MaySend:  func(reference string) bool { return referenceAllowed(g.cfg.Settings.CredentialRefs, reference) },
 		Backlogs: &asprovider.Backlogs{Conn: g.db.Pool(), Source: g.resolvedSource},
 	}
 	g.forwarder = forward.New(forward.Config{

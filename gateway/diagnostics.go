@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/connect"
+	"github.com/inboxd/inboxd/internal/handlerkind"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/blob"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -203,5 +205,31 @@ func (g *Gateway) handlerHealth(
 	if err != nil {
 		return nil, err
 	}
-	return g.judge(nil, handlers, vitals).Assess(nil), nil
+	all, err := g.withTwin(ctx, handlers, within)
+	if err != nil {
+		return nil, err
+	}
+	judge := g.judge(nil, all, vitals)
+	judge.Sources = g.snapshots.Current().Sources // for the advice; they aren't assessed
+	return judge.Assess(&inbox.Reach{Sources: []int64{}})[:len(handlers)], nil
+}
+
+// withTwin adds to a single handler the one that sends the same messages to its URL, so that its health shows that.
+func (g *Gateway) withTwin(
+	ctx context.Context, handlers []*inbox.Handler, within *inbox.Reach,
+) ([]*inbox.Handler, error) {
+	if len(handlers) != 1 {
+		return handlers, nil
+	}
+	isHidden := func(h *inbox.Handler) bool { return !within.Handler(h.ID) }
+	visible := slices.DeleteFunc(slices.Clone(g.snapshots.Current().Handlers), isHidden)
+	name := handlerkind.Twins(visible)[handlers[0].Name]
+	if name == "" {
+		return handlers, nil
+	}
+	twin, err := g.adminDB.Handler(ctx, name) // with its references unresolved, like the other
+	if errors.Is(err, inbox.ErrNotFound) {
+		return handlers, nil
+	}
+	return []*inbox.Handler{handlers[0], twin}, err
 }

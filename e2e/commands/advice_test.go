@@ -1,12 +1,14 @@
 package commands_test
 
 import (
+	"fmt"
 	"net/http"
-	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
@@ -41,9 +43,64 @@ func TestConnectWarnsOfASecretInItsOutput(t *testing.T) {
 func pasteAdvice(t *testing.T, i *rig.Instance, status int, line string) {
 	t.Helper()
 	stdout, stderr := i.Say(t, status, strings.Fields(line)...)
-	advice := exec.CommandContext(t.Context(), "sh", "-c", regexp.MustCompile(`echo .*`).FindString(stdout+stderr))
-	advice.Env = rig.InboxdInPath(t, "INBOXD_URL="+i.Admin, "INBOXD_TOKEN="+i.Token)
-	if out, err := advice.CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v\n%s", advice, err, out)
+	i.Shell(t, regexp.MustCompile(`echo .*`).FindString(stdout+stderr))
+}
+
+// TestAdviceForUnwantedTypes: the app accepts only checkouts and subscriptions, and answers 400 to the rest.
+func TestAdviceForUnwantedTypes(t *testing.T) {
+	t.Parallel()
+	wanted := []string{"checkout.session.completed", "customer.subscription.created"}
+	for name, earlier := range map[string]string{
+		"at first": "", "after a list of types": "handlers change stripe --type " + strings.Join(wanted, ","),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w, i := connected(t, rig.NewDownstream(t, func(w http.ResponseWriter, r *http.Request, _ []byte) {
+				if !slices.Contains(wanted, r.Header.Get("Inbox-Message-Type")) {
+					w.WriteHeader(http.StatusBadRequest)
+				}
+			}).URL)
+			i.Expect(t, 0, "handlers change stripe --backoff-base 1h")
+			post := func(n int, object, messageType string) {
+				const event = `{"id": "evt_%s_%d", "type": %[1]q, "data": {"object": {"id": "%[3]s_%[2]d"}}}`
+				body := fmt.Appendf(nil, event, messageType, n, object)
+				if status, _ := rig.PostStripe(t, i, "stripe", appSecret, body); status != http.StatusOK {
+					t.Fatalf("%s got %d", body, status)
+				}
+			}
+			await := func(what string, n int) {
+				rig.Eventually(t, what, func() bool { return w.Count(t, `SELECT count(*) FROM `+what) == n })
+			}
+			post(0, "pi", "payment_intent.succeeded")
+			post(0, "pi", "payment_intent.created") // it waits, and is never tried
+			post(1, "pi", "payment_intent.created")
+			post(0, "ch", "charge.succeeded")
+			await(`delivery WHERE status = 'FAILED'`, 3)
+			post(0, "cs", wanted[0])
+			await(`outcome WHERE result = 'DONE'`, 1)
+			if earlier != "" {
+				i.Expect(t, 0, earlier)
+			}
+
+			commands := i.FindingWith(t, "types_rejected", `"charge.succeeded"`).Commands
+			i.Expect(t, 0, "handlers get stripe", commands...) // an alert names this command
+			for _, command := range commands {
+				i.Shell(t, command)
+			}
+			await(`delivery`, 0)
+			post(2, "pi", "payment_intent.created")
+			post(2, "ch", "charge.succeeded")
+			post(2, "sub", wanted[1])
+			await(`outcome WHERE result = 'DONE'`, 2)
+			await(`outcome WHERE result = 'UNROUTED'`, 2)
+			if err := i.RunTask(t, "health"); err != nil {
+				t.Fatal(err)
+			}
+			isOfSubject := func(f client.Finding) bool { return f.Handler != nil || f.Source != nil }
+			i.Reported(t, "the trouble has ended", func() bool {
+				return !slices.ContainsFunc(i.Findings(t), isOfSubject)
+			})
+			w.CheckClean(t)
+		})
 	}
 }

@@ -68,18 +68,32 @@ func orderFinding(t *testing.T, i *rig.Instance) *client.Finding {
 	return nil
 }
 
-// restoreOrder runs the finding's command, which must send the given messages, and so end the finding.
-func restoreOrder(t *testing.T, w *rig.World, i *rig.Instance, messages ...string) {
+// orderCommand returns the command of the finding order_broken.
+func orderCommand(t *testing.T, i *rig.Instance) string {
 	t.Helper()
 	var f *client.Finding
 	i.Reported(t, "the handler has the finding", func() bool { f = orderFinding(t, i); return f != nil })
-	command := "replay --handler app --status DONE --messages " + strings.Join(messages, ",")
-	if len(f.Commands) != 1 || f.Commands[0] != "inboxd "+command {
-		t.Fatalf("the finding's commands are %q, want %q", f.Commands, command)
+	if len(f.Commands) != 1 {
+		t.Fatalf("the finding's commands are %q, want one", f.Commands)
 	}
+	return f.Commands[0]
+}
+
+// restoreOrder runs the finding's command, which must send the given messages, and so end the finding.
+func restoreOrder(t *testing.T, w *rig.World, i *rig.Instance, messages ...string) {
+	t.Helper()
+	resend(t, w, i, orderCommand(t, i), messages...)
+}
+
+func resend(t *testing.T, w *rig.World, i *rig.Instance, command string, messages ...string) {
+	t.Helper()
 	before := w.Count(t, `SELECT count(*) FROM outcome`)
-	i.Expect(t, 0, command)
+	i.Shell(t, command)
 	awaitDone(t, w, before+len(messages))
+	const sent = `SELECT count(*) FROM outcome WHERE replay_no = 1 AND id::text = ANY ($1)`
+	if n := w.Count(t, sent, messages); n != len(messages) || w.Count(t, `SELECT count(*) FROM delivery`) > 0 {
+		t.Errorf("%s has sent %d of the messages %q, or others too", command, n, messages)
+	}
 	i.Reported(t, "the finding has ended", func() bool { return orderFinding(t, i) == nil })
 	w.CheckClean(t)
 }
@@ -107,7 +121,13 @@ func TestARejectedMessageIsPassed(t *testing.T) {
 	shipped := i.MustPost(t, "shipped", `{"order": "a"}`)
 	awaitDone(t, w, 3)
 	i.Expect(t, 0, "messages timeline "+rejected, "already accepted the newer message "+paid)
-	restoreOrder(t, w, i, paid, shipped)
+
+	// The command is run a little later. Without the message that has arrived since, it would make the key stale.
+	command := orderCommand(t, i)
+	refunded := i.MustPost(t, "refunded", `{"order": "a"}`)
+	awaitDone(t, w, 4)
+	resend(t, w, i, command, paid, shipped, refunded)
+	resend(t, w, i, command)
 }
 
 // TestPassedDeliveriesStayFailed: programs list, count and retry them like any failed delivery.

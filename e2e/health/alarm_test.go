@@ -143,7 +143,8 @@ func TestAlarmEndsAfterARestart(t *testing.T) {
 			return s.Action == "resolve" && strings.HasSuffix(s.Key, "database/critical")
 		})
 	})
-	if slices.ContainsFunc(chat.Shown(), func(s alerttest.Shown) bool { return strings.Contains(s.Text, "can write") }) {
+	isRepair := func(s alerttest.Shown) bool { return strings.Contains(s.Text, "can write to the database again") }
+	if slices.ContainsFunc(chat.Shown(), isRepair) {
 		t.Error("the chat hears of a repair, although the new instance can't tell an outage from a crash")
 	}
 }

@@ -82,12 +82,12 @@ func TestFailingTypes(t *testing.T) {
 		result      func(inbox.Claim) inbox.Result
 		want        string
 	}{
-		{"unknown", answers(400), "{[] false [] false}"},
-		{"paid", storetest.Done, "{[] false [] false}"},
-		{"unknown", answers(400), "{[unknown] true [unknown] false}"},
-		{"paid", answers(400), "{[unknown paid] false [unknown] false}"},
-		{"shipped", storetest.Done, "{[unknown paid] true [unknown] false}"},
-		{"unknown", answers(500), "{[unknown paid] true [] false}"}, // the app's database may be down
+		{"unknown", answers(400), "{[] false [] [] false}"},
+		{"paid", storetest.Done, "{[] false [] [] false}"},
+		{"unknown", answers(400), "{[unknown] true [unknown] [1] false}"},
+		{"paid", answers(400), "{[unknown paid] false [unknown] [1] false}"},
+		{"shipped", storetest.Done, "{[unknown paid] true [unknown] [1] false}"},
+		{"unknown", answers(500), "{[unknown paid] true [] [1] false}"}, // the app's database may be down
 	} {
 		m := f.NewMessage(fmt.Sprint(n))
 		m.MessageType = step.messageType

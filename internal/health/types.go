@@ -18,7 +18,7 @@ import (
 // readFailed samples a handler's failed deliveries. It takes those that are due first, and the newest, which may wait
 // in a lane.
 const readFailed = `
-SELECT id, received_at, first_failed_at, coalesce(last_response_status, 0)
+SELECT id, source_id, received_at, first_failed_at, coalesce(last_response_status, 0)
 FROM ((SELECT * FROM delivery WHERE handler_id = @handler AND status IN ('PENDING', 'FAILED')
        ORDER BY next_retry_time, id LIMIT 100)
       UNION ALL
@@ -31,15 +31,17 @@ func measureTypes(
 	ctx context.Context, conn pg.Conn, handler int64, sources []int64, now time.Time,
 ) (tally.Types, error) {
 	var (
-		id                   int64
+		id, source           int64
+		from                 []int64
 		receivedAt, failedAt time.Time
 		status               int
 		messages             pg.IDSpan
 	)
 	firstFailed, statuses := make(map[int64]time.Time), make(map[int64]int)
 	rows, _ := conn.Query(ctx, readFailed, pg.Planned, pgx.StrictNamedArgs{"handler": handler, "sources": sources})
-	if _, err := pgx.ForEachRow(rows, []any{&id, &receivedAt, &failedAt, &status}, func() error {
+	if _, err := pgx.ForEachRow(rows, []any{&id, &source, &receivedAt, &failedAt, &status}, func() error {
 		messages.Add(id, receivedAt)
+		from = append(from, source)
 		firstFailed[id], statuses[id] = failedAt, status
 		return nil
 	}); err != nil || len(firstFailed) == 0 {
@@ -71,5 +73,8 @@ func measureTypes(
 	mostFirst := func(a, b string) int { return cmp.Or(cmp.Compare(failures[b], failures[a]), cmp.Compare(a, b)) }
 	failing := slices.SortedFunc(maps.Keys(failures), mostFirst)
 	unwanted := slices.DeleteFunc(slices.Clone(failing), func(t string) bool { return inDoubt[t] || !outlasted[t] })
-	return tally.Types{Failing: failing, OnlyUsual: usual, Unwanted: unwanted, Throttled: 2*throttled > len(types)}, err
+	return tally.Types{
+		Failing: failing, OnlyUsual: usual, Unwanted: unwanted, Throttled: 2*throttled > len(types),
+		Sources: slices.Compact(slices.Sorted(slices.Values(from))),
+	}, err
 }

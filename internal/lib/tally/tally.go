@@ -101,7 +101,8 @@ type Types struct {
 	// Unwanted are the failing types that the handler hasn't accepted lately, and has only rejected with 400 or 422 while
 	// it accepted others.
 	Unwanted  []string
-	Throttled bool // most of the failures are answers of 429
+	Sources   []int64 // of the failed deliveries
+	Throttled bool    // most of the failures are answers of 429
 }
 
 // OrderBreaks are the messages that a handler has accepted after newer ones, because they were passed or quarantined.
