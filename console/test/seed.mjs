@@ -19,7 +19,7 @@ export async function seed(t, inboxd, { messages = 12 } = {}) {
   const quick = { max_retry_count: 1, backoff_base: '10ms', backoff_cap: '20ms' }
   await inboxd.call('POST', '/handlers', { name: 'books', url: books.url, sources })
   await inboxd.call('POST', '/handlers', { name: 'stock', url: stock.url, sources, ...quick })
-  await inboxd.call('POST', '/handlers', { name: 'mail', url: books.url, sources })
+  await inboxd.call('POST', '/handlers', { name: 'mail', url: books.url + 'mail', sources })
   await inboxd.call('POST', '/handlers/mail/pause', { reason: 'the templates are being changed' })
   await inboxd.send('shop', '--count', String(messages))
   await inboxd.send('billing')

@@ -59,7 +59,7 @@ WHERE h.name = $1 AND d.status = $2`, handler, status)
 	behind := fmt.Sprintf("%d.%d", w.Count(t, `SELECT min(id) FROM delivery WHERE status = 'WAITING'`),
 		w.Count(t, `SELECT id FROM handler WHERE name = 'books'`))
 	_, beside := i.Say(t, rig.ExitConflict, "deliveries", "retry", behind)
-	if !matches(beside, "inboxd deliveries get "+behind) {
+	if !matches(beside, "inboxd deliveries get %s", behind) {
 		t.Errorf("a retry of what waits for another message says:\n%s", beside)
 	}
 
