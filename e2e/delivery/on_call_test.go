@@ -91,7 +91,7 @@ func TestADeliverySaysWhyItWaits(t *testing.T) {
 	}
 }
 
-// TestGuessesNameTheRetry: whoever tries to replay failed messages learns the call that works.
+// TestGuessesNameTheRetry: after a wrong request to replay failed messages, the response names the call that works.
 func TestGuessesNameTheRetry(t *testing.T) {
 	w, i := passingHandler(t, rejectsBad)
 	bad := i.MustPost(t, "bad", `{"order": "a"}`)

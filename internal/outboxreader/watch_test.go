@@ -93,7 +93,8 @@ func TestVerdicts(t *testing.T) {
 			want: []change{{0, standBy}, {11, wait}, {14, read}},
 		},
 		"the first source is enabled again": {
-			standing: standing{OwnerReports: true}, owner: identity{Source: 3}, lease: renewed, want: []change{{0, take}},
+			standing: standing{OwnerReports: true}, owner: identity{Source: 3}, lease: renewed,
+			want: []change{{0, take}},
 		},
 		"the outbox's clock was set back": {lease: func(int) time.Time { return at(3600) }, want: reads},
 	} {
