@@ -54,9 +54,9 @@ linters:
     depguard:
       # Imports go one way:
       #
-      #   cmd/inboxd ──▶ program ──▶ gateway ──▶ ingest  forward  processor  leader  relay  outbox  api
-      #                                 │         └──▶ inbox, providers ──▶ standard library
-      #                                 └──▶ postgres ──▶ features ──▶ internal/pg ──▶ inbox, small libraries
+      #   program ──▶ internal/cli ──▶ gateway ──▶ ingest  forward  processor  leader  relay  outbox  api
+      #                                   │         └──▶ inbox, providers ──▶ standard library
+      #                                   └──▶ postgres ──▶ features ──▶ internal/pg ──▶ inbox, small libraries
       #
       # relay alone imports other parts: processor and leader.
       #
@@ -134,7 +134,7 @@ linters:
         # browse and copyhold follow the rules of a feature, except that features may import them.
         features: # their tests may use postgres, from an external test package
           list-mode: lax
-          files: ["${base-path}/internal/*/*.go", "!$test"]
+          files: ["${base-path}/internal/*/*.go", "!${base-path}/internal/cli/**", "!$test"]
           allow:
             - github.com/inboxd/inboxd/inbox$
             - github.com/inboxd/inboxd/internal/browse$
@@ -147,6 +147,13 @@ linters:
           deny:
             - pkg: github.com/inboxd/inboxd
               desc: say in a small interface what the feature needs of the rest of inboxd
+
+        only-program-imports-the-commands:
+          list-mode: lax
+          files: ["$all", "!${base-path}/program/**", "!${base-path}/internal/cli/**"]
+          deny:
+            - pkg: github.com/inboxd/inboxd/internal/cli
+              desc: run commands with program.Run
 
         pg: # below postgres and all features
           list-mode: lax
@@ -254,7 +261,7 @@ linters:
               desc: say in a small interface what you need of the database
         only-gateway-imports-archive:
           list-mode: lax
-          files: ["$all", "!${base-path}/program/**", "!${base-path}/gateway/**", "!${base-path}/archive/**"]
+          files: ["$all", "!${base-path}/internal/cli/**", "!${base-path}/gateway/**", "!${base-path}/archive/**"]
           deny:
             - pkg: github.com/inboxd/inboxd/archive
               desc: only gateway imports a part
@@ -273,7 +280,7 @@ linters:
             - "!$test"
             - "!${base-path}/gateway/**"
             - "!${base-path}/bench/**"
-            - "!${base-path}/program/**" # commands that work on the database
+            - "!${base-path}/internal/cli/**" # commands that work on the database
             - "!${base-path}/internal/testing/{storetest,exampledb,exampleinbox,pgstats}/**" # helpers of tests
             - "!${base-path}/e2e/internal/**"
             - "!${base-path}/postgres/**"

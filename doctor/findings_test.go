@@ -59,7 +59,7 @@ func TestTableHasEachFinding(t *testing.T) {
 	for _, m := range slices.Concat(
 		matches(t, `\.(?:report|advise)\((?:severity(\w*)|v\.severity\(\)),\s"(\w+)"`, "*.go"),
 		matches(t, `()(?:kind :?=|(?:away|stalled|behind|unmeasured):) "(\w+)"`, "*.go"),
-		matches(t, `(?:Severity(\w+), (?:Kind: )?|Kind: |= )"([a-z]+_[a-z_]+)"`, "../program/doctor.go",
+		matches(t, `(?:Severity(\w+), (?:Kind: )?|Kind: |= )"([a-z]+_[a-z_]+)"`, "../internal/cli/status/doctor.go",
 			"../internal/health/installation.go", "../internal/health/troubles.go"),
 		matches(t, `inbox\.Severity(\w+), Kind: "(\w+)"`, "../gateway/*.go", "../api/*.go"),
 	) {

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"bytes"
 	"os"
 	"testing"
 )
@@ -15,4 +16,12 @@ func TestMain(m *testing.M) {
 	_ = os.Setenv("INBOXD_CONFIG_DIR", config)
 	_ = os.Unsetenv("INBOXD_PROFILE")
 	m.Run()
+}
+
+// run returns the exit status of a command line, and what it printed.
+func run(t *testing.T, words ...string) (status int, stdout, stderr string) {
+	t.Helper()
+	var out, complaints bytes.Buffer
+	status = Run(t.Context(), words, &out, &complaints, nil)
+	return status, out.String(), complaints.String()
 }

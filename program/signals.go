@@ -7,10 +7,9 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
-)
 
-// exitBrokenPipe is the status that a shell reports for a process that SIGPIPE has killed.
-const exitBrokenPipe = 128 + int(syscall.SIGPIPE)
+	"github.com/inboxd/inboxd/internal/cli"
+)
 
 // runProcess runs the command of this process. A signal or a closed output cancels the command instead of killing the
 // process, so that dev and bench can stop their PostgreSQL server.
@@ -32,7 +31,7 @@ func runProcess(functions map[string]HandlerFunc) int {
 // watchPipe returns a writer that calls cancel once the file's reader is gone. A terminal is returned as it is,
 // because commands recognise it by its type.
 func watchPipe(file *os.File, cancel context.CancelCauseFunc) io.Writer {
-	if isTerminal(file) {
+	if cli.IsTerminal(file) {
 		return file
 	}
 	return watchedPipe{file, cancel}

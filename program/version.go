@@ -1,20 +1,12 @@
 package program
 
 import (
-	"fmt"
 	"runtime/debug"
 	"strings"
 )
 
 // version is set by the release build. A binary from "go install" reports its module version instead.
 var version = ""
-
-type versionCommand struct{}
-
-func (versionCommand) Run(c *commandIO) error {
-	_, err := fmt.Fprintln(c.out, "inboxd", buildVersion())
-	return err
-}
 
 func buildVersion() string {
 	if version != "" {

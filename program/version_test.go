@@ -33,3 +33,10 @@ func TestVersionIn(t *testing.T) {
 		}
 	}
 }
+
+func TestVersionCommand(t *testing.T) {
+	t.Parallel()
+	if _, out, _ := run(t, "version"); out != "inboxd "+buildVersion()+"\n" {
+		t.Errorf("inboxd version prints %q, want the version %s", out, buildVersion())
+	}
+}

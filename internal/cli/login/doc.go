@@ -1,0 +1,2 @@
+// Package login has the commands for profiles and API tokens.
+package login

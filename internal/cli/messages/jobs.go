@@ -1,0 +1,198 @@
+package messages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"strings"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/internal/cli"
+)
+
+// JobsCommand is `inboxd jobs`.
+type JobsCommand struct {
+	List   jobsList   `cmd:"" help:"List bulk jobs, newest first."`
+	Get    jobsGet    `cmd:"" help:"Show a bulk job's progress and the results of its deliveries."`
+	Cancel jobsCancel `cmd:"" help:"Cancel a running bulk job. Changes that it has already made are not undone."`
+}
+
+type jobsList struct {
+	cli.RemoteFlags
+	cli.PageFlags
+	Status *client.JobStatus `placeholder:"S" help:"Filter by job status: running, done, cancelled or failed."`
+}
+
+func (cmd *jobsList) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
+	found, err := cli.Collect(c, cmd.PageFlags, func(cursor *string, limit int) ([]client.Job, *string, error) {
+		params := &client.ListJobsParams{Status: cmd.Status, Cursor: cursor, Limit: &limit}
+		page, err := client.Read[client.JobList](api.ListJobs(ctx, params))
+		return page.Items, page.Next, err
+	})
+	if err != nil {
+		return err
+	}
+	return cmd.Show(c, found, func(w io.Writer) { jobTable(w, found.Items) })
+}
+
+type jobsGet struct {
+	cli.RemoteFlags
+	ID string `arg:"" help:"Number of the job, as inboxd jobs list shows it."`
+	WaitFlags
+}
+
+func (cmd *jobsGet) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
+	read := JobReader(ctx, api, cmd.ID)
+	job, err := read()
+	if err == nil && cmd.Wait {
+		job, err = cmd.followJob(ctx, c, job, read)
+	}
+	// Each request counts another part of a large job's deliveries. Stop if there is no progress: behind a load balancer,
+	// the next request may reach another instance.
+	for left := int64(math.MaxInt64); err == nil && job.Outcome != nil; job, err = read() {
+		if job.Outcome.Uncounted == 0 || job.Outcome.Uncounted >= left {
+			break
+		}
+		left = job.Outcome.Uncounted
+	}
+	if err == nil {
+		err = showJob(c, cmd.PrintFlags, job)
+	}
+	if err != nil || !cmd.Wait {
+		return err
+	}
+	return cmd.jobStatus(job)
+}
+
+type jobsCancel struct {
+	cli.RemoteFlags
+	ID     string  `arg:"" help:"Number of the job, as inboxd jobs list shows it."`
+	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
+}
+
+func (cmd *jobsCancel) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
+	job, err := client.Read[client.Job](api.CancelJob(ctx, cmd.ID, client.Reason{Reason: cmd.Reason}))
+	if err != nil {
+		return err
+	}
+	return showJob(c, cmd.PrintFlags, job)
+}
+
+func showJob(c *cli.IO, f cli.PrintFlags, job client.Job) error {
+	return f.Show(c, job, func(w io.Writer) {
+		jobTable(w, []client.Job{job})
+		writeProblems(w, job.Outcome)
+		if o := job.Outcome; o != nil && o.CountedAt != nil && job.Moved > countedPerRequest {
+			fmt.Fprintf(w, "The oldest of these counts is from %s.\n", cli.Stamp(*o.CountedAt))
+		}
+	})
+}
+
+// countedPerRequest is how many of a job's deliveries the API counts per request.
+const countedPerRequest = 10_000
+
+func jobTable(w io.Writer, jobs []client.Job) {
+	fmt.Fprintln(w, "ID\tCREATED\tBY\tACTION\tHANDLER\tSTATUS\tPROGRESS\tMOVED\tSKIPPED\tOUTCOME\tERROR")
+	for _, j := range jobs {
+		handlers := cmp.Or(cli.Untrusted(strings.Join(j.Handlers, ",")), cli.OrDash(j.ToHandler),
+			cli.OrDash(j.Filter.Handler))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d\t%d\t%s\t%s\n", j.ID, cli.Stamp(j.CreatedAt), j.By, j.Action,
+			handlers, j.Status, cli.Percent(j.Progress), j.Moved, j.Skipped,
+			outcomeText(j.Outcome), cli.OrDash(j.Error))
+	}
+}
+
+// jobFlags are the flags of commands that act on many deliveries.
+type jobFlags struct {
+	All    bool `help:"Select all deliveries."`
+	DryRun bool `help:"Show what would change, counted by handler and message type, but change nothing."`
+	Pace   int  `placeholder:"N" help:"Limit the job to this many deliveries per second."`
+	Detach bool `help:"Start the background job and return without waiting for it to finish."`
+}
+
+// checkWait rejects flags that leave nothing to wait for.
+func (f jobFlags) checkWait(wait WaitFlags) error {
+	if wait.Wait && (f.Detach || f.DryRun) {
+		return errors.New("--wait can't be combined with --detach or --dry-run")
+	}
+	return nil
+}
+
+// runJob creates a job and waits for it to finish. With --dry-run, it prints what the job would do.
+func runJob(
+	ctx context.Context, c *cli.IO, f *cli.RemoteFlags, flags jobFlags, wait WaitFlags, job client.NewJob,
+) error {
+	api, err := f.Connect()
+	if err != nil {
+		return err
+	}
+	if job.Action == client.NewJobActionReplay && job.Filter.Missed == nil {
+		hintSkippedReplay(ctx, c, api, job.Handlers)
+	}
+	if flags.All {
+		job.Filter.All = &flags.All
+	}
+	if flags.Pace != 0 {
+		job.Pace = &flags.Pace
+	}
+	if flags.DryRun {
+		job.DryRun = &flags.DryRun
+		plan, err := client.Read[client.JobPlan](api.CreateJob(ctx, job))
+		if err != nil {
+			return err
+		}
+		if err := f.Show(c, plan, func(w io.Writer) { planTable(w, plan) }); err != nil {
+			return err
+		}
+		writeSearched(c.Err, plan.Searched)
+		explainEmptySelection(c, job, plan)
+		return nil
+	}
+	created, err := client.Read[client.Job](api.CreateJob(ctx, job))
+	if err == nil && !flags.Detach {
+		created, err = wait.followJob(ctx, c, created, JobReader(ctx, api, created.ID))
+	}
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(showJob(c, f.PrintFlags, created), wait.jobStatus(created)); err != nil {
+		return err
+	}
+	if o := created.Outcome; o != nil && (o.Pending+o.Uncounted > 0 || created.Status == client.JobRunning) {
+		fmt.Fprintln(c.Err, "To wait for the outcome: inboxd jobs get", created.ID, "--wait")
+	}
+	switch {
+	case created.Status == client.JobDone && created.Moved == 0:
+		dry := true
+		job.DryRun = &dry
+		// The job has succeeded, so a failure to get this hint is ignored.
+		if plan, err := client.Read[client.JobPlan](api.CreateJob(ctx, job)); err == nil {
+			explainEmptySelection(c, job, plan)
+		}
+	case job.Action == client.NewJobActionRetry && job.Filter.Failed == nil && job.Filter.Messages == nil &&
+		job.Handlers == nil:
+		HintFailed(ctx, c, api, job.Filter)
+	}
+	if job.Action == client.NewJobActionRetry && job.Filter.Handler != nil && !wait.Wait {
+		hintHandlerBlocked(ctx, c, api, *job.Filter.Handler)
+	}
+	return nil
+}
+
+func planTable(w io.Writer, plan client.JobPlan) {
+	least := ""
+	if plan.AtLeast != nil && *plan.AtLeast {
+		least = "at least "
+	}
+	fmt.Fprintln(w, "HANDLER\tTYPE\tDELIVERIES")
+	for _, g := range plan.Groups {
+		fmt.Fprintf(w, "%s\t%s\t%s%d\n", g.Handler, cli.Untrusted(g.MessageType), least, g.Deliveries)
+	}
+	fmt.Fprintf(w, "all\t\t%s%d\n", least, plan.Deliveries)
+}
+
+// errIDOrFilter is returned if a command gets both an ID and a filter, or neither.
+var errIDOrFilter = errors.New("give either an id or filter flags such as --handler")

@@ -1,0 +1,162 @@
+package messages
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/lib/shell"
+)
+
+// LookupCommand is `inboxd lookup`.
+type LookupCommand struct {
+	cli.RemoteFlags
+	cli.PageFlags
+	Key string `arg:"" help:"Value to search for: that of a source's lookup key, such as an order number; a business key or an ordering key; or the ID that the provider gave a message."`
+}
+
+// Run prints the messages that have the key.
+func (cmd *LookupCommand) Run(ctx context.Context, c *cli.IO, api *client.Client) (err error) {
+	var latest client.FoundList
+	found, err := cli.Collect(c, cmd.PageFlags, func(cursor *string, limit int) ([]client.Found, *string, error) {
+		params := &client.LookUpParams{Key: cmd.Key, Cursor: cursor, Limit: &limit}
+		latest, err = client.Read[client.FoundList](api.LookUp(ctx, params))
+		return latest.Items, latest.Next, err
+	})
+	if err != nil {
+		return err
+	}
+	for _, source := range latest.Indexing {
+		c.Warn(fmt.Sprintf("the stored messages of %s are still being indexed, so older ones may be missing", source))
+	}
+	return cmd.Show(c, found, func(w io.Writer) {
+		if len(found.Items) == 0 {
+			fmt.Fprintf(w, "No message has %s as a key or as the provider's ID.\n", cli.Untrusted(cmd.Key))
+		} else {
+			lookupTimeline(w, found.Items)
+		}
+		fmt.Fprintln(w)
+		if latest.Next != nil {
+			fmt.Fprintln(w, "These are the newest matches. Add --all for the older ones.")
+		}
+		writeRetryHint(w, found.Items)
+		cmd.writeOtherKeys(w, found.Items)
+		cmd.writeNumbered(ctx, w, api, found.Items)
+		fmt.Fprintln(w, "To search bodies and headers: inboxd messages list --text", shell.QuoteIfNeeded(cmd.Key))
+		if len(found.Items) == 0 {
+			fmt.Fprintln(w, "To make a field a key: inboxd sources change SOURCE --lookup-key '{json:PATH}'")
+		}
+	})
+}
+
+// lookupTimeline prints messages from oldest to newest, with a row for each delivery.
+func lookupTimeline(w io.Writer, found []client.Found) {
+	fmt.Fprintln(w, "RECEIVED\tSOURCE\tTYPE\tMESSAGE\tMATCH\tHANDLER\tSTATUS\tLAST ERROR")
+	for _, f := range slices.Backward(found) {
+		m := f.Message
+		columns := fmt.Sprintf("%s\t%s\t%s\t%s\t%s", cli.Stamp(m.ReceivedAt), m.Source, cli.Untrusted(m.MessageType), m.ID,
+			matchText(m.Match))
+		if len(f.Deliveries) == 0 {
+			fmt.Fprintf(w, "%s\t-\t%s\t-\n", columns, m.Status)
+		}
+		for _, d := range f.Deliveries {
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", columns, d.Handler, d.Status, cli.OrDash(d.LastError))
+			columns = "\t\t\t\t"
+		}
+	}
+}
+
+// writeRetryHint prints the commands for the newest message with a delivery that has failed.
+func writeRetryHint(w io.Writer, found []client.Found) {
+	for _, f := range found {
+		if m := f.Message; m.Status == client.StatusMANUALREQUIRED || m.Status == client.StatusFAILED {
+			fmt.Fprintf(w, "Message %[1]s has a failed delivery. To see why: inboxd messages timeline %[1]s. "+
+				"To retry it: inboxd deliveries retry %[1]s\n", m.ID)
+			return
+		}
+	}
+}
+
+// matchWords names the places of a match whose names in the API aren't words.
+var matchWords = map[string]string{
+	"lookup_key": "lookup key", "biz_key": "business key", "ordering_key": "ordering key", "message_id": "provider's ID",
+}
+
+// matchText says why a message was found. An older server doesn't tell.
+func matchText(m *client.Match) string {
+	switch {
+	case m == nil:
+		return "-"
+	case m.Key != nil:
+		return cli.Untrusted(*m.Key + " = " + m.Text).String()
+	case matchWords[m.In] != "":
+		return cli.Untrusted(matchWords[m.In] + " = " + m.Text).String()
+	}
+	text := "«" + m.Text + "»"
+	if m.Before != nil {
+		text = *m.Before + text
+	}
+	if m.After != nil {
+		text += *m.After
+	}
+	// Quoting would make JSON unreadable. The table escapes all control characters but these.
+	return strings.NewReplacer("\t", " ", "\n", " ").Replace(m.In + ": " + text)
+}
+
+// searchTable prints the result of a search. That of a text search shows what has matched.
+func searchTable(w io.Writer, messages []client.Message) {
+	if len(messages) == 0 || messages[0].Match == nil {
+		messageTable(w, messages)
+		return
+	}
+	var table strings.Builder
+	messageTable(&table, messages)
+	rows := strings.Split(table.String(), "\n")
+	fmt.Fprintf(w, "%s\tMATCH\n", rows[0])
+	for i, m := range messages {
+		fmt.Fprintf(w, "%s\t%s\n", rows[i+1], matchText(m.Match))
+	}
+}
+
+// maxOtherKeys limits the values that a lookup suggests.
+const maxOtherKeys = 8
+
+// writeOtherKeys prints the other lookup values of the messages. They lead to sources that don't know the first value,
+// as a carrier knows only the tracking number.
+func (cmd *LookupCommand) writeOtherKeys(w io.Writer, found []client.Found) {
+	var others []string
+	for _, f := range found {
+		for _, v := range f.LookupValues {
+			matched := f.Message.Match != nil && f.Message.Match.Text == v.Value
+			if text := cli.Untrusted(v.Value).String(); !matched && !slices.Contains(others, text) {
+				others = append(others, text)
+			}
+		}
+	}
+	if len(others) > maxOtherKeys {
+		others = append(others[:maxOtherKeys], "…")
+	}
+	if len(others) > 0 {
+		fmt.Fprintln(w, "Other keys of these messages:", strings.Join(others, ", "))
+	}
+}
+
+// writeNumbered mentions the message that has the key as its number or webhook-id. It stays out of the timeline,
+// because message 123 is rarely about order 123.
+func (cmd *LookupCommand) writeNumbered(ctx context.Context, w io.Writer, api *client.Client, found []client.Found) {
+	reference, number := messageReference(cmd.Key)
+	if number == 0 {
+		return
+	}
+	head, err := client.Read[client.MessageHead](api.GetMessageHead(ctx, reference))
+	m := head.Message
+	if err != nil || slices.ContainsFunc(found, func(f client.Found) bool { return f.Message.ID == m.ID }) {
+		return // usually there is no such message, and the lookup itself has succeeded
+	}
+	fmt.Fprintf(w, "If you meant inboxd's own message number %s (source %s, type %s): inboxd messages timeline %s\n",
+		m.ID, m.Source, cli.OrDash(&m.MessageType), m.ID)
+}

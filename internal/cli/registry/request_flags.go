@@ -1,0 +1,20 @@
+package registry
+
+import "reflect"
+
+// withFlags copies each flag that is set into the field of body with the same name, and returns body.
+func withFlags[T any](body T, flags any) T {
+	to, from := reflect.ValueOf(&body).Elem(), reflect.ValueOf(flags).Elem()
+	for _, flag := range reflect.VisibleFields(from.Type()) {
+		field, value := to.FieldByName(flag.Name), from.FieldByIndex(flag.Index)
+		if !field.IsValid() || value.IsZero() {
+			continue
+		}
+		collection := value.Kind() == reflect.Slice || value.Kind() == reflect.Map
+		if collection && field.Kind() == reflect.Pointer { // it may be sent empty
+			value = value.Addr()
+		}
+		field.Set(value.Convert(field.Type()))
+	}
+	return body
+}

@@ -1,0 +1,2 @@
+// Package root assembles the commands into one command line, and runs the command that the arguments name.
+package root

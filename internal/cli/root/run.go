@@ -1,0 +1,75 @@
+package root
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"syscall"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/cli/usage"
+)
+
+// Run parses the arguments, runs the command until it ends or ctx is done, and returns the exit status.
+func Run(ctx context.Context, c *cli.IO, args []string) int {
+	status, stderr := -1, c.Err
+	c.NewParser = func(ctx context.Context, args []string) (*kong.Kong, error) {
+		return NewParser(ctx, c, func(int) {}, args)
+	}
+	parser, err := NewParser(ctx, c, func(code int) { status = code }, args)
+	if err != nil {
+		fmt.Fprintln(stderr, "inboxd:", err)
+		return 2
+	}
+	command, err := parser.Parse(args)
+	if status >= 0 { // --help has printed and "exited"
+		return status
+	}
+	c.Times.WarnOfUnknownZone(stderr) // the zone may be why a time was refused
+	if wrong, ok := errors.AsType[*kong.ParseError](err); ok {
+		if usage.ReportUnknownCommand(ctx, c, args) {
+			return cli.ExitUsage
+		}
+		return usage.ReportUsageError(stderr, cli.Selected(wrong.Context), err)
+	}
+	if err := cli.ApplyOutputFlag(cli.Selected(command)); err != nil {
+		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+	}
+	if err := usage.CheckEnums(cli.Selected(command)); err != nil {
+		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+	}
+	c.WarnOfMistakes(cli.Selected(command))
+	if err := usage.CheckArguments(command, stderr); err != nil {
+		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+	}
+	if err := c.UseStoredLogin(command); err != nil {
+		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+	}
+	if ctx, err = cli.WithDatabasePassword(ctx, cli.FlagValues(cli.Selected(command))); err != nil {
+		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+	}
+	command.BindTo(ctx, (*context.Context)(nil))
+	c.Times.PrintInterpreted(stderr)
+	err = command.Run()
+	if exit, ok := errors.AsType[cli.ExitError](err); ok {
+		return int(exit)
+	}
+	if errors.Is(context.Cause(ctx), syscall.EPIPE) { // as in "inboxd messages list | head", which is no failure
+		return cli.ExitBrokenPipe
+	}
+	if wrong, ok := errors.AsType[cli.UsageError](err); ok {
+		return usage.ReportUsageError(stderr, cli.Selected(command), wrong)
+	}
+	if err != nil {
+		hint := usage.SuggestName(ctx, cli.Selected(command), err) + c.Login.Hint(err)
+		fmt.Fprintf(cli.PlainText{To: stderr}, "inboxd: %v%s\n", err, hint)
+		if refusal, ok := errors.AsType[*client.Error](err); ok {
+			return cli.RemoteStatus(refusal)
+		}
+		return 1
+	}
+	return 0
+}

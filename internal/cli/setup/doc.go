@@ -1,0 +1,2 @@
+// Package setup implements inboxd setup, which prepares a machine for production and writes its settings file.
+package setup

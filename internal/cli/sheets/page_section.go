@@ -1,0 +1,144 @@
+package sheets
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/connect"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// providerSection is the text of one provider in docs/providers.md.
+type providerSection struct {
+	Purpose, Command string
+	Outage           string
+	Notes            []string
+}
+
+func newProviderSection(catalog *providers.Catalog, p *providers.Provider) (providerSection, error) {
+	vendor, _, _ := strings.Cut(p.Facts.Vendor, " (")
+	vendor, _, _ = strings.Cut(vendor, " and ")
+	if p.Facts.Category == "generic" {
+		vendor = "The sender"
+	}
+	if p.Name == inbox.ProviderQueue {
+		return providerSection{
+			Purpose: "Create a source that reads a [queue](queues.md)",
+			Command: "inboxd sources create orders --provider queue --queue 'amqp://localhost/?queue=orders'",
+			Outage:  outageText(vendor, p), Notes: providerNotes(p, providers.Variant{}),
+		}, nil
+	}
+	source := inbox.Source{Provider: p.Name}
+	if _, hasDefault := p.Variant(""); !hasDefault {
+		source.Variant = firstNamedVariant(p)
+	}
+	plan, err := connect.Choose(catalog, source)
+	if err != nil {
+		return providerSection{}, fmt.Errorf("connect %s: %w", p.Name, err)
+	}
+	return providerSection{
+		Purpose: "[Connect](#connect-a-provider) " + cli.MarkdownText(p.Facts.Vendor),
+		Command: connectLine(p, plan, source.Variant != ""),
+		Outage:  outageText(vendor, p), Notes: providerNotes(p, plan.Variant),
+	}, nil
+}
+
+var variantMention = regexp.MustCompile(`[Vv]ariant ([\w-]+)`)
+
+// firstNamedVariant returns the variant that the set-up text names first, or else the sheet's first one.
+func firstNamedVariant(p *providers.Provider) string {
+	if m := variantMention.FindStringSubmatch(p.About); m != nil && slices.Contains(p.VariantNames(), m[1]) {
+		return m[1]
+	}
+	return p.Variants[0].Name
+}
+
+// connectLine returns the command for a plan. It names the variant if it must, or if the set-up text refers to it.
+func connectLine(p *providers.Provider, plan connect.Plan, needsVariant bool) string {
+	line, v := "inboxd connect "+p.Name+" --to https://app.example/webhooks", plan.Variant
+	if needsVariant || slices.ContainsFunc(variantMention.FindAllStringSubmatch(p.About, -1),
+		func(m []string) bool { return m[1] == v.Name }) {
+		line += " --variant " + v.Name
+	}
+	if slices.Contains(v.URLWithout, p.Name) {
+		line += " --name " + p.Facts.Category + "s"
+	}
+	if plan.NeedsSecret() {
+		line += " --secret-file secret.txt"
+	}
+	var config []string
+	for _, field := range v.Config {
+		if field.Required {
+			config = append(config, fmt.Sprintf("%q:%q", field.Name, strings.ToUpper(field.Name)))
+		}
+	}
+	if config != nil {
+		line += ` --settings '{"config":{` + strings.Join(config, ",") + `}}'`
+	} else if v.MessageID == "" { // the source must describe its sender
+		line += ` --settings '{"signature":{"in":"header:X-Signature"},"message_id":"{json:id}"}'`
+	}
+	return line
+}
+
+// outageText turns the fact retries into sentences. The fact continues "The vendor retries", unless it begins with a
+// capital letter. It ends with a full stop if it says what becomes of missed events.
+func outageText(vendor string, p *providers.Provider) string {
+	text := cmp.Or(p.Facts.Retries, "unknown")
+	if first := text[0]; first < 'A' || first > 'Z' {
+		text = vendor + strings.NewReplacer(
+			" retries unknown", " has an unknown retry policy", " retries none", " doesn't retry",
+			" retries usually none", " usually doesn't retry", " retries few or none", " retries rarely or never",
+		).Replace(" retries "+text)
+	}
+	switch {
+	case strings.HasSuffix(text, "."):
+		return text
+	case p.Events != nil: // the page adds the gap check
+		return text + "."
+	case p.Facts.Retries == "":
+		return text + ", so assume that a missed webhook is lost."
+	}
+	return text + ". Assume that missed events are lost."
+}
+
+// detailPrefix begins the pitfalls that the page leaves to inboxd providers show.
+const detailPrefix = "Detail: "
+
+var (
+	// sharedAdvice matches the parts of a warning that the section "Unsigned parts" states once.
+	sharedAdvice = regexp.MustCompile(` \(used for [^)]+\)|\. Anyone who has seen a request can resend it with .+`)
+	// unsignedBody matches a pitfall's first sentence if it only says that the body isn't signed.
+	unsignedBody = regexp.MustCompile(`^[\w ,]+(authenticates the sender, but not|doesn't protect) the body\. ?|` +
+		`^The body is not signed\. ?`)
+)
+
+// providerNotes returns the warnings of a variant, and then the provider's pitfalls.
+func providerNotes(p *providers.Provider, v providers.Variant) (notes []string) {
+	const link = "[signature](#unsigned-parts) doesn't"
+	for _, warning := range v.Warnings {
+		if short := sharedAdvice.ReplaceAllString(warning, ""); short != warning {
+			warning = strings.Replace(short, "signature doesn't", link, 1) + "."
+		}
+		notes = append(notes, "**Warning:** "+warning)
+	}
+	if v.Decisions != "" {
+		notes = append(notes, "**Warning:** "+v.Decisions)
+	}
+	if v.Unsigned && !strings.Contains(strings.Join(notes, ""), link+" protect the body") {
+		notes = append(notes, "The body [isn't signed](#unsigned-parts).")
+	}
+	for _, pitfall := range p.Facts.Pitfalls {
+		if v.Unsigned {
+			pitfall = unsignedBody.ReplaceAllString(pitfall, "")
+		}
+		if pitfall != "" && !strings.HasPrefix(pitfall, detailPrefix) {
+			notes = append(notes, pitfall)
+		}
+	}
+	return notes
+}

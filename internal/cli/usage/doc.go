@@ -1,0 +1,2 @@
+// Package usage explains the command line: help, completion, the reference pages, and errors in arguments.
+package usage

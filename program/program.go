@@ -1,0 +1,48 @@
+// Package program implements the inboxd command line.
+//
+// To run handlers in the same process, build your own binary. It has all of inboxd's commands:
+//
+//	func main() {
+//		program.Main(map[string]program.HandlerFunc{"books": recordPayment})
+//	}
+//
+// A handler with the URL func:books then calls recordPayment instead of sending an HTTP request.
+//
+// Importing it registers no flag, and no route on http.DefaultServeMux except /debug/vars of the standard package
+// expvar. It registers the database/sql drivers mysql, pgx, pgx/v5 and postgres.
+package program
+
+import (
+	"context"
+	"io"
+	"os"
+	"runtime/debug"
+
+	"github.com/rs/zerolog"
+
+	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/cli/root"
+)
+
+// Main runs inboxd with the arguments of the process, and then exits. functions maps names to in-process handlers,
+// see HandlerFunc. It may be nil.
+func Main(functions map[string]HandlerFunc) {
+	zerolog.TimeFieldFormat = "2006-01-02T15:04:05.000Z07:00"
+	tuneGC()
+	os.Exit(runProcess(functions))
+}
+
+// Run is like Main, but does not exit the process. It parses the arguments, runs the command until it ends or ctx is
+// done, and returns the exit status.
+func Run(ctx context.Context, args []string, stdout, stderr io.Writer, functions map[string]HandlerFunc) int {
+	c := &cli.IO{Out: stdout, Err: stderr, Version: buildVersion(), Functions: functionsOf(functions)}
+	return root.Run(ctx, c, args)
+}
+
+// tuneGC lets the heap grow to five times its live size (about 20 MB) before a collection. With Go's default,
+// collections took a sixth of the gateway's CPU time at full load. GOGC takes precedence if it is set.
+func tuneGC() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400)
+	}
+}
