@@ -134,7 +134,7 @@ linters:
         # browse and copyhold follow the rules of a feature, except that features may import them.
         features: # their tests may use postgres, from an external test package
           list-mode: lax
-          files: ["${base-path}/internal/*/*.go", "!${base-path}/internal/cli/**", "!$test"]
+          files: ["${base-path}/internal/*/*.go", "!${base-path}/internal/{cli,diagnosis,stats}/**", "!$test"]
           allow:
             - github.com/inboxd/inboxd/inbox$
             - github.com/inboxd/inboxd/internal/browse$
@@ -147,6 +147,17 @@ linters:
           deny:
             - pkg: github.com/inboxd/inboxd
               desc: say in a small interface what the feature needs of the rest of inboxd
+
+        reports: # they report on the features, and so may import them
+          list-mode: lax
+          files: ["${base-path}/internal/{diagnosis,stats}/**", "!$test"]
+          allow:
+            - github.com/inboxd/inboxd/inbox$
+            - github.com/inboxd/inboxd/internal/
+            - github.com/inboxd/inboxd/migrations$
+          deny:
+            - pkg: github.com/inboxd/inboxd
+              desc: a report imports only inbox, migrations and internal packages
 
         only-program-imports-the-commands:
           list-mode: lax
@@ -281,6 +292,7 @@ linters:
             - "!${base-path}/gateway/**"
             - "!${base-path}/bench/**"
             - "!${base-path}/internal/cli/**" # commands that work on the database
+            - "!${base-path}/internal/diagnosis/**" # compares the database with the migrations; see reports
             - "!${base-path}/internal/testing/{storetest,exampledb,exampleinbox,pgstats}/**" # helpers of tests
             - "!${base-path}/e2e/internal/**"
             - "!${base-path}/postgres/**"

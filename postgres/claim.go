@@ -162,22 +162,9 @@ func (found *claimRows) read(rows pgx.Rows) error {
 	return err
 }
 
-// firstPerHandler returns a recursive CTE with the given name. It has each handler's first delivery among those that
-// match condition, and reads only one entry per handler from the condition's partial index. columns must be a prefix
-// of that index, starting with handler_id.
-func firstPerHandler(name, columns, condition string) string {
-	return fmt.Sprintf(`%[1]s AS (
-    (SELECT %[2]s FROM delivery WHERE %[3]s ORDER BY %[2]s LIMIT 1)
-    UNION ALL
-    SELECT next.* FROM %[1]s CROSS JOIN LATERAL (
-        SELECT %[2]s FROM delivery WHERE %[3]s AND handler_id > %[1]s.handler_id ORDER BY %[2]s LIMIT 1
-    ) AS next
-)`, name, columns, condition)
-}
-
 // readDueHandlers finds the handlers whose earliest ready delivery is due.
 var readDueHandlers = `
-WITH RECURSIVE ` + firstPerHandler("ready", "handler_id, next_retry_time", "status IN ('PENDING', 'FAILED')") + `
+WITH RECURSIVE ` + pg.FirstPerHandler("ready", "handler_id, next_retry_time", "status IN ('PENDING', 'FAILED')") + `
 SELECT handler_id FROM ready WHERE next_retry_time <= now()`
 
 // DueHandlers returns the handlers that have a delivery that is due.

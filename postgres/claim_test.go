@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/testing/pgstats"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres"
 )
@@ -109,17 +108,10 @@ SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 30000) AS n
 	}
 }
 
-// closeSessions closes the store, and waits until its sessions have ended and so have reported their statistics.
-func (f *fixture) closeSessions(t *testing.T) {
-	t.Helper()
-	f.Close()
-	pgstats.Await(t, f.Pool.Config().ConnString(), "inboxd")
-}
-
 // closeAndCount closes the store, and returns how many rows and index entries of delivery were read.
 func (f *fixture) closeAndCount(t *testing.T) int64 {
 	t.Helper()
-	f.closeSessions(t)
+	f.CloseSessions(t)
 	return f.Value(t, `
 SELECT (SELECT seq_tup_read FROM pg_stat_user_tables WHERE relname = 'delivery') + sum(idx_tup_read)::bigint
 FROM pg_stat_user_indexes WHERE relname = 'delivery'`)

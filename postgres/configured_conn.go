@@ -30,6 +30,12 @@ type configuredPool struct {
 	raw *poolshare.Share
 }
 
+// ExecAlone implements pg.Pool.
+func (p configuredPool) ExecAlone(ctx context.Context, sql string) error {
+	_, err := p.raw.Exec(ctx, sql)
+	return err
+}
+
 // own reports whether each connection has its own session. It is false until the first connection has checked.
 func (s configuredConn) own() bool { return sessionKind(s.db.sessions.Load()) == sessionsOwn }
 

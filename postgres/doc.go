@@ -30,15 +30,11 @@
 //
 // What operators see and do:
 //   - delivery_actions, timeline: retry, replay or discard one delivery, and a message's history
-//   - unregistered: requests to unknown paths
-//   - stats, backlog, traffic: statistics
-//   - db_condition, system, invariants, privileges: diagnose the database
-//   - health, unrouted: the measurements for health
+//   - db_condition: the new connection on which internal/diagnosis inspects the database
 //   - notice, notice_alert: notices to operators, and the special rules for alert handlers
 //
 // Maintenance:
-//   - leader_lease, reclaim, orphans, partitions, retention, archive, vacuum: the leader's work
-//   - retention_kept: what deleted handlers and sources keep from retention
+//   - leader_lease, reclaim, orphans, partitions: the leader's work, apart from internal/retention
 //   - migrate, instance_urls: the schema, and the public URLs of running instances
 //   - sequence_jump: the jumps of the sequences, which keep a number from being used twice
 //   - future_times, clamp_codecs: times that are in the future or can't be represented

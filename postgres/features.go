@@ -8,6 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/browse"
+	"github.com/inboxd/inboxd/internal/diagnosis"
 	"github.com/inboxd/inboxd/internal/erasure"
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/jobs"
@@ -16,7 +17,9 @@ import (
 	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/relaystate"
+	"github.com/inboxd/inboxd/internal/retention"
 	"github.com/inboxd/inboxd/internal/signin"
+	"github.com/inboxd/inboxd/internal/stats"
 	"github.com/inboxd/inboxd/internal/tail"
 )
 
@@ -30,6 +33,17 @@ type (
 	browseDB     = browse.DB
 	relayDB      = relaystate.DB
 	signinDB     = signin.DB
+	statsDB      = stats.DB
+	diagnosisDB  = diagnosis.DB
+	retentionDB  = retention.DB
+)
+
+// The results of Check.
+type (
+	// CheckCount is the number of rows of one kind.
+	CheckCount = diagnosis.CheckCount
+	// CheckViolation is an invariant that some rows violate.
+	CheckViolation = diagnosis.CheckViolation
 )
 
 // features gives DB the methods of the features that keep their SQL in their own packages.
@@ -42,6 +56,9 @@ type features struct {
 	*browseDB
 	*relayDB
 	*signinDB
+	*statsDB
+	*diagnosisDB
+	*retentionDB
 
 	sheets browse.Sheets
 }
@@ -70,6 +87,9 @@ func (db *DB) usePool(pool configuredPool) {
 	db.relayDB = relaystate.NewDB(pool)
 	db.browseDB = browse.NewDB(pool)
 	db.tailDB = tail.NewDB(pool)
+	db.diagnosisDB = diagnosis.NewDB(pool)
+	db.retentionDB = retention.NewDB(pool)
+	db.statsDB = stats.NewDB(pool, core{db})
 	db.quarantineDB = quarantine.NewDB(pool, db.secrets.Keys, core{db})
 	reader := browse.Reader{
 		Source: core{db}.Source, Resolve: db.ResolveSource, Sheets: db.sheets, Expressions: db.expressions,
@@ -191,3 +211,22 @@ func (c core) ParkStopped(ctx context.Context, tx pgx.Tx, stopped map[inbox.Deli
 }
 
 func (c core) RequestTrials(ctx context.Context, handlers []int64) { c.db.requestTrials(ctx, handlers) }
+
+func (c core) Sources(ctx context.Context) ([]*inbox.Source, error) { return c.db.Sources(ctx) }
+
+var readHandlersOf = `SELECT ` + handlerColumns + `
+WHERE deleted_at IS NULL AND id IN (SELECT unnest(@ids::bigint[]) UNION SELECT handler_id FROM breaker)`
+
+func (c core) HandlersWithBreakers(ctx context.Context, ids []int64) ([]*inbox.Handler, error) {
+	rows, _ := c.db.pool.Query(ctx, readHandlersOf, pg.Planned, pgx.StrictNamedArgs{"ids": ids})
+	return pgx.CollectRows(rows, c.db.scanHandler)
+}
+
+func (c core) OpenBreakers(ctx context.Context) (map[int64]inbox.OpenBreaker, error) {
+	breakers, err := breakersOf(ctx, c.db.pool)
+	open := make(map[int64]inbox.OpenBreaker, len(breakers))
+	for id, b := range breakers {
+		open[id] = b.OpenBreaker
+	}
+	return open, err
+}

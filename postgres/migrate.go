@@ -17,6 +17,7 @@ import (
 	"github.com/pressly/goose/v3/lock"
 
 	"github.com/inboxd/inboxd/internal/dbobjects"
+	"github.com/inboxd/inboxd/internal/diagnosis"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/migrations"
@@ -89,7 +90,7 @@ func migrate(ctx context.Context, url string, files fs.FS) error {
 		if errors.Is(err, goose.ErrNoNextVersion) {
 			return nil
 		}
-		if !lockRefused(err) {
+		if !pg.LockRefused(err) {
 			return explainFailure(ctx, db.DB, err)
 		}
 		select {
@@ -118,7 +119,7 @@ func explainFailure(ctx context.Context, db *sql.DB, err error) error {
 
 func ownershipAdvice(ctx context.Context, db *sql.DB) (advice string, err error) {
 	err = withConn(ctx, db, func(conn *pgx.Conn) error {
-		advice, err = inventory().OwnershipAdvice(ctx, conn)
+		advice, err = diagnosis.Inventory().OwnershipAdvice(ctx, conn)
 		return err
 	})
 	return advice, err
@@ -131,13 +132,6 @@ func withConn(ctx context.Context, db *sql.DB, use func(*pgx.Conn) error) error 
 	}
 	defer conn.Close()
 	return conn.Raw(func(driver any) error { return use(driver.(*stdlib.Conn).Conn()) })
-}
-
-// lockRefused reports whether a statement didn't get a lock, because of a timeout or a deadlock. Schema changes and
-// retention can't always lock tables in the order that queries use.
-func lockRefused(err error) bool {
-	pgErr, ok := errors.AsType[*pgconn.PgError](err)
-	return ok && (pgErr.Code == "55P03" || pgErr.Code == "40P01")
 }
 
 // refusePooled returns an error if any migration is pending, and nil if the schema is up to date.

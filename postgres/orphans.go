@@ -9,6 +9,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/retention"
 )
 
 // discardOrphans discards the deliveries of deleted handlers, with one branch for each partial index. It leaves
@@ -55,7 +56,7 @@ func (db *DB) DiscardOrphans(ctx context.Context, page int) (int, error) {
 	if _, err := db.pool.Exec(ctx, endOrphanLanes, pg.Planned, pgx.StrictNamedArgs{"page": page}); err != nil {
 		return 0, fmt.Errorf("delete the lanes of deleted handlers: %w", pg.MapError(err))
 	}
-	if _, err := db.pool.Exec(ctx, forgetKept, pg.Planned, pgx.StrictNamedArgs{"page": page}); err != nil {
+	if _, err := db.pool.Exec(ctx, retention.ForgetKept, pg.Planned, pgx.StrictNamedArgs{"page": page}); err != nil {
 		return 0, fmt.Errorf("release the messages of deleted handlers: %w", pg.MapError(err))
 	}
 	var messages []int64

@@ -148,28 +148,6 @@ func (db *DB) NotePolls(ctx context.Context, handlers []int64) error {
 	return nil
 }
 
-const readPolls = `
-SELECT handler_id, least(polled_at, now()) FROM handler_poll
-WHERE @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)`
-
-// measurePolls adds the time of each handler's latest poll to v.Activity.
-func (db *DB) measurePolls(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
-	args := pg.WithReach(within, pgx.StrictNamedArgs{})
-	delete(args, "sources")
-	var (
-		id int64
-		at time.Time
-	)
-	rows, _ := db.pool.Query(ctx, readPolls, args)
-	_, err := pgx.ForEachRow(rows, []any{&id, &at}, func() error {
-		a := v.Activity[id]
-		a.PolledAt = at
-		v.Activity[id] = a
-		return nil
-	})
-	return err
-}
-
 // CheckDeliveriesInReach fails with a ConflictError if the handler has unfinished deliveries from sources that the
 // actor has no access to.
 func (db *DB) CheckDeliveriesInReach(ctx context.Context, by inbox.Actor, handler int64) error {

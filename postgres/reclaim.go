@@ -11,6 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/stats"
 )
 
 const (
@@ -132,7 +133,7 @@ func (db *DB) reclaimExpired(
 		results = append(results, inbox.Results{HandlerID: id.Handler, Recent: inbox.AttemptFailed, Unanswered: true})
 	}
 	// Health must learn that these attempts have failed, but the reclaim doesn't depend on that.
-	_, _ = db.pool.Exec(ctx, addActivity, activityArgs(results))
+	_ = stats.NoteActivity(ctx, db.pool, results)
 	return reclaimed, nil
 }
 

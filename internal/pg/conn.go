@@ -28,4 +28,7 @@ type Pool interface {
 	// Persist runs an atomic write on one connection, and runs it again where that can help, such as after a deadlock
 	// or a missing partition. It has already applied MapError to the error that it returns.
 	Persist(ctx context.Context, write func(Session) error) error
+	// ExecAlone runs a statement that can't be in a transaction, such as VACUUM. Behind a pooler, it lacks inboxd's
+	// session settings.
+	ExecAlone(ctx context.Context, sql string) error
 }

@@ -103,3 +103,10 @@ func Explain(err error) error {
 	}
 	return Advice.Wrap(err)
 }
+
+// LockRefused reports whether a statement didn't get a lock, because of a timeout or a deadlock. Schema changes and
+// retention can't always lock tables in the order that queries use.
+func LockRefused(err error) bool {
+	pgErr, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && (pgErr.Code == "55P03" || pgErr.Code == "40P01")
+}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/seal"
+	"github.com/inboxd/inboxd/internal/testing/pgstats"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -101,4 +102,11 @@ func (f *Fixture) CheckClean(t *testing.T) {
 	for _, v := range violations {
 		t.Errorf("invariant broken: %s: %d rows, %v", v.Invariant, v.Rows, v.Examples)
 	}
+}
+
+// CloseSessions closes the store, and waits until its sessions have ended and so have reported their statistics.
+func (f *Fixture) CloseSessions(t *testing.T) {
+	t.Helper()
+	f.Close()
+	pgstats.Await(t, f.Pool.Config().ConnString(), "inboxd")
 }

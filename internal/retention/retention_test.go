@@ -1,4 +1,4 @@
-package postgres_test
+package retention_test
 
 import (
 	"context"
@@ -307,7 +307,7 @@ func TestRetentionBesideWork(t *testing.T) {
 		t.Errorf("%d messages were replayed and %d of %d are left: nothing met", replayed, n, len(all))
 	}
 	f.CheckClean(t)
-	f.closeSessions(t)
+	f.CloseSessions(t)
 	if n := f.Value(t, `SELECT deadlocks FROM pg_stat_database WHERE datname = current_database()`); n != 0 {
 		t.Errorf("%d deadlocks", n)
 	}

@@ -1,4 +1,4 @@
-package postgres
+package stats
 
 import (
 	"context"
@@ -33,7 +33,7 @@ func (db *DB) Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, e
 }
 
 func (db *DB) measureGaps(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
-	return gapcheck.Measure(ctx, db.gapDB, within, v)
+	return gapcheck.Measure(ctx, gapcheck.NewDB(db.pool), within, v)
 }
 
 func (db *DB) measureCounts(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) (err error) {
@@ -46,44 +46,12 @@ func (db *DB) measureCounts(ctx context.Context, within *inbox.Reach, v *inbox.V
 	return health.Measure(ctx, db.pool, within, v)
 }
 
-const (
-	readLed = `
-SELECT now(), coalesce((SELECT expires_at > now() FROM leader), false),
-       coalesce((SELECT unrouted_error FROM leader), '')`
-
-	readHealthRecords = `
-SELECT source_id, handler_id, state, since, wait_since, wait_count, wait_oldest, announced, changed_at
-FROM health
-WHERE CASE WHEN handler_id = 0 THEN @sources::bigint[] IS NULL OR source_id = ANY (@sources)
-           ELSE @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers) END`
-)
-
-func (db *DB) readHealthRecords(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
-	var (
-		r                     inbox.HealthRecord
-		wait, oldest, changed *time.Time
-	)
-	v.Records = make(map[inbox.Subject]inbox.HealthRecord)
-	rows, _ := db.pool.Query(ctx, readHealthRecords, pg.WithReach(within, pgx.StrictNamedArgs{}))
-	_, err := pgx.ForEachRow(rows,
-		[]any{&r.SourceID, &r.HandlerID, &r.State, &r.Since, &wait, &r.Wait.Count, &oldest, &r.Announced, &changed},
-		func() error {
-			r.Wait.Since, r.Wait.Oldest, r.ChangedAt = pg.OrZero(wait), pg.OrZero(oldest), pg.OrZero(changed)
-			v.Records[r.Subject] = r
-			return nil
-		})
-	if err != nil {
-		return err
-	}
-	return db.pool.QueryRow(ctx, readLed).Scan(&v.At, &v.Led, &v.UnroutedError)
-}
-
 // readBusyHandlers finds the handlers that have unfinished deliveries. It reads one entry per handler from each
 // partial index, so thousands of idle handlers cost nothing.
 var readBusyHandlers = `
-WITH RECURSIVE ` + firstPerHandler("ready", "handler_id", "status IN ('PENDING', 'FAILED')") + `,
-` + firstPerHandler("waiting", "handler_id", "status = 'WAITING'") + `,
-` + firstPerHandler("parked", "handler_id", "status = 'MANUAL_REQUIRED'") + `
+WITH RECURSIVE ` + pg.FirstPerHandler("ready", "handler_id", "status IN ('PENDING', 'FAILED')") + `,
+` + pg.FirstPerHandler("waiting", "handler_id", "status = 'WAITING'") + `,
+` + pg.FirstPerHandler("parked", "handler_id", "status = 'MANUAL_REQUIRED'") + `
 SELECT handler_id
 FROM (TABLE ready UNION TABLE waiting UNION TABLE parked
       UNION SELECT handler_id FROM delivery WHERE status = 'PROCESSING') AS busy
@@ -104,7 +72,7 @@ func (db *DB) measureHandlers(ctx context.Context, within *inbox.Reach, v *inbox
 	if busy.Handlers, err = pgx.AppendRows([]int64{}, rows, pgx.RowTo[int64]); err != nil {
 		return err
 	}
-	breakers, err := breakersOf(ctx, db.pool)
+	breakers, err := db.core.OpenBreakers(ctx)
 	if err != nil {
 		return err
 	}
@@ -134,7 +102,7 @@ func (db *DB) measureHandlers(ctx context.Context, within *inbox.Reach, v *inbox
 }
 
 func (db *DB) measureBacklogs(
-	ctx context.Context, busy *inbox.Reach, breakers map[int64]handlerBreaker, v *inbox.Vitals,
+	ctx context.Context, busy *inbox.Reach, breakers map[int64]inbox.OpenBreaker, v *inbox.Vitals,
 ) error {
 	list, err := db.readWaiting(ctx, busy)
 	if err != nil {
@@ -144,7 +112,7 @@ func (db *DB) measureBacklogs(
 	for _, w := range list {
 		v.Counts.OldestWaiting[w.HandlerID] = w.oldest
 		if b, open := breakers[w.HandlerID]; open {
-			w.OpenBreaker = &b.OpenBreaker
+			w.OpenBreaker = &b
 		}
 		v.Handlers = append(v.Handlers, w.HandlerStats)
 		if w.blocked > 0 && !w.Deleted {
@@ -163,7 +131,7 @@ func (db *DB) measureSources(ctx context.Context, within *inbox.Reach, v *inbox.
 	if v.Outboxes, err = relaystate.OutboxStates(ctx, db.pool, within); err != nil {
 		return err
 	}
-	if v.Queues, err = db.QueueStates(ctx, within); err != nil {
+	if v.Queues, err = relaystate.NewDB(db.pool).QueueStates(ctx, within); err != nil {
 		return err
 	}
 	quarantined, err := db.countQuarantine(ctx, within)
@@ -171,42 +139,24 @@ func (db *DB) measureSources(ctx context.Context, within *inbox.Reach, v *inbox.
 	return err
 }
 
-const (
-	saveHealth = `
-INSERT INTO health (source_id, handler_id, state, since, wait_since, wait_count, wait_oldest, announced, changed_at)
-SELECT * FROM unnest(@sources::bigint[], @handlers::bigint[], @states::text[], @since::timestamptz[],
-    @wait_since::timestamptz[], @wait_count::bigint[], @wait_oldest::timestamptz[], @announced::text[],
-    @changed::timestamptz[])
-ORDER BY 1, 2
-ON CONFLICT (source_id, handler_id) DO UPDATE
-SET state = excluded.state, since = excluded.since, wait_since = excluded.wait_since, wait_count = excluded.wait_count,
-    wait_oldest = excluded.wait_oldest, announced = excluded.announced, changed_at = excluded.changed_at`
+const readPolls = `
+SELECT handler_id, least(polled_at, now()) FROM handler_poll
+WHERE @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)`
 
-	forgetHealth = `
-DELETE FROM health WHERE (source_id, handler_id) IN (SELECT * FROM unnest(@sources::bigint[], @handlers::bigint[]))`
-)
-
-// SaveHealth stores the records that have changed, and removes those of deleted sources and handlers.
-func (db *DB) SaveHealth(ctx context.Context, changed []inbox.HealthRecord, deleted []inbox.Subject) error {
-	type record = inbox.HealthRecord
-	batch := &pgx.Batch{}
-	batch.Queue(saveHealth, pgx.StrictNamedArgs{
-		"sources":     pg.Column(changed, func(r *record) int64 { return r.SourceID }),
-		"handlers":    pg.Column(changed, func(r *record) int64 { return r.HandlerID }),
-		"states":      pg.Column(changed, func(r *record) string { return string(r.State) }),
-		"since":       pg.Column(changed, func(r *record) time.Time { return r.Since }),
-		"wait_since":  pg.Column(changed, func(r *record) *time.Time { return pg.OrNullTime(r.Wait.Since) }),
-		"wait_count":  pg.Column(changed, func(r *record) int64 { return r.Wait.Count }),
-		"wait_oldest": pg.Column(changed, func(r *record) *time.Time { return pg.OrNullTime(r.Wait.Oldest) }),
-		"announced":   pg.Column(changed, func(r *record) string { return string(r.Announced) }),
-		"changed":     pg.Column(changed, func(r *record) *time.Time { return pg.OrNullTime(r.ChangedAt) }),
+// measurePolls adds the time of each handler's latest poll to v.Activity.
+func (db *DB) measurePolls(ctx context.Context, within *inbox.Reach, v *inbox.Vitals) error {
+	args := pg.WithReach(within, pgx.StrictNamedArgs{})
+	delete(args, "sources")
+	var (
+		id int64
+		at time.Time
+	)
+	rows, _ := db.pool.Query(ctx, readPolls, args)
+	_, err := pgx.ForEachRow(rows, []any{&id, &at}, func() error {
+		a := v.Activity[id]
+		a.PolledAt = at
+		v.Activity[id] = a
+		return nil
 	})
-	batch.Queue(forgetHealth, pgx.StrictNamedArgs{
-		"sources":  pg.Column(deleted, func(s *inbox.Subject) int64 { return s.SourceID }),
-		"handlers": pg.Column(deleted, func(s *inbox.Subject) int64 { return s.HandlerID }),
-	})
-	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
-		return fmt.Errorf("store health: %w", pg.MapError(err))
-	}
-	return nil
+	return err
 }

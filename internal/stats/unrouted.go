@@ -1,4 +1,4 @@
-package postgres
+package stats
 
 import (
 	"cmp"
@@ -132,6 +132,8 @@ WITH newest AS MATERIALIZED (
 	readIgnoredTypes = `SELECT id, ignore_unrouted FROM source WHERE id = ANY (@ids::bigint[]) AND deleted_at IS NULL`
 )
 
+const saveErrorTimeout = 3 * time.Second
+
 const saveUnroutedError = `UPDATE leader SET unrouted_error = @error WHERE unrouted_error <> @error`
 
 // CollectUnrouted updates the sample of unrouted messages that Vitals counts, and returns the cursor for the next call.
@@ -144,7 +146,7 @@ func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 	}
 	if !errors.Is(ctx.Err(), context.Canceled) { // a shutdown is not a failure
 		// The failure may be that ctx has timed out.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), connectTimeout)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveErrorTimeout)
 		defer cancel()
 		_, errSave := db.pool.Exec(ctx, saveUnroutedError, pgx.StrictNamedArgs{"error": inbox.ErrorText(reason)})
 		err = cmp.Or(err, errSave)

@@ -1,4 +1,4 @@
-package postgres
+package diagnosis
 
 import (
 	"context"
@@ -75,13 +75,8 @@ FROM (
 ORDER BY age DESC, open DESC NULLS LAST LIMIT 1`
 )
 
-// estimateRows returns a table's number of rows according to PostgreSQL's statistics.
-func (db *DB) estimateRows(ctx context.Context, table string) (n int64, err error) {
-	err = db.pool.QueryRow(ctx, `
-SELECT greatest(reltuples, pg_stat_get_live_tuples(oid), 0)::bigint FROM pg_class WHERE oid = @table::text::regclass`,
-		pgx.StrictNamedArgs{"table": table}).Scan(&n)
-	return n, err
-}
+// maxClaims is where readInstances stops counting.
+const maxClaims = 60_000
 
 // System returns the state of the instances and the database.
 func (db *DB) System(ctx context.Context) (*inbox.System, error) {
@@ -105,7 +100,7 @@ func (db *DB) system(ctx context.Context) (*inbox.System, error) {
 	}
 	s.Schema.Known = known
 
-	rows, _ := db.pool.Query(ctx, readInstances, pg.Planned, pgx.StrictNamedArgs{"cap": statsBacklog})
+	rows, _ := db.pool.Query(ctx, readInstances, pg.Planned, pgx.StrictNamedArgs{"cap": maxClaims})
 	if s.Instances, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (i inbox.Instance, err error) {
 		err = row.Scan(&i.Owner, &i.Claims.N)
 		return i, err
@@ -124,7 +119,7 @@ func (db *DB) system(ctx context.Context) (*inbox.System, error) {
 		return nil, err
 	}
 	if s.Schema.Applied >= known { // the doctor must be able to report an old schema
-		if s.Reports, err = health.NewDB(db.Pool()).Running(ctx, s.At); err != nil {
+		if s.Reports, err = health.NewDB(db.pool).Running(ctx, s.At); err != nil {
 			return nil, err
 		}
 		if s.Spools, err = spool.Reports(ctx, db.pool); err != nil {

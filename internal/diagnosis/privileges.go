@@ -1,4 +1,4 @@
-package postgres
+package diagnosis
 
 import (
 	"context"
@@ -15,8 +15,8 @@ import (
 	"github.com/inboxd/inboxd/migrations"
 )
 
-// inventory lists the objects that inboxd's migrations create. The schema may also contain other objects.
-var inventory = sync.OnceValue(func() *dbobjects.Inventory {
+// Inventory lists the objects that inboxd's migrations create. The schema may also contain other objects.
+var Inventory = sync.OnceValue(func() *dbobjects.Inventory {
 	in, _ := dbobjects.Read(migrations.FS) // embedded files can't fail to be read
 	return in
 })
@@ -43,7 +43,7 @@ func (db *DB) exposures(ctx context.Context) ([]inbox.Exposure, error) {
 	if err != nil {
 		return nil, err
 	}
-	own, err := inventory().Find(ctx, db.pool)
+	own, err := Inventory().Find(ctx, db.pool)
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package postgres
+package retention
 
 import (
 	"context"
@@ -16,8 +16,9 @@ const (
 	// keptMessages were discarded with their handler in the last week, so an operator may still want to replay them.
 	keptMessages = `(SELECT id FROM kept_message WHERE discarded_at > now() - interval '7 days')`
 
-	// forgetKept waits two days longer. A sweep may check a message a day late, and its outcomes must outlast it.
-	forgetKept = `
+	// ForgetKept deletes a page of the list. It waits two days longer. A sweep may check a message a day late, and
+	// its outcomes must outlast it.
+	ForgetKept = `
 DELETE FROM kept_message WHERE id = ANY (ARRAY (
     SELECT id FROM kept_message WHERE discarded_at < now() - interval '9 days'
     ORDER BY discarded_at LIMIT @page FOR UPDATE SKIP LOCKED))`

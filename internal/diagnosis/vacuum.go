@@ -1,4 +1,4 @@
-package postgres
+package diagnosis
 
 import (
 	"context"
@@ -44,8 +44,8 @@ func (db *DB) Horizon(ctx context.Context) (*inbox.Horizon, error) {
 // Vacuum removes the dead rows of a table. It skips the table if it is locked. It doesn't truncate the file, because
 // that would block all other sessions.
 func (db *DB) Vacuum(ctx context.Context, table string) error {
-	// VACUUM can't share a transaction with settings.
-	if _, err := db.pool.raw.Exec(ctx, `VACUUM (SKIP_LOCKED, TRUNCATE false, PARALLEL 0) `+quoteName(table)); err != nil {
+	vacuum := `VACUUM (SKIP_LOCKED, TRUNCATE false, PARALLEL 0) ` + pgx.Identifier{table}.Sanitize()
+	if err := db.pool.ExecAlone(ctx, vacuum); err != nil {
 		return fmt.Errorf("vacuum %s: %w", table, pg.MapError(err))
 	}
 	return nil

@@ -1,4 +1,4 @@
-package postgres
+package stats
 
 import (
 	"context"
@@ -136,6 +136,12 @@ func (db *DB) CountResults(ctx context.Context, results []inbox.Results) error {
 		return fmt.Errorf("count results: %w", pg.MapError(err))
 	}
 	return nil
+}
+
+// NoteActivity updates the handlers' activity, without counting attempts.
+func NoteActivity(ctx context.Context, conn pg.Conn, results []inbox.Results) error {
+	_, err := conn.Exec(ctx, addActivity, activityArgs(results))
+	return err
 }
 
 func activityArgs(results []inbox.Results) pgx.StrictNamedArgs {

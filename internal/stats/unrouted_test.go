@@ -1,4 +1,4 @@
-package postgres_test
+package stats_test
 
 import (
 	"fmt"

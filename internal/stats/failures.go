@@ -1,0 +1,53 @@
+package stats
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+// readLatestFailures checks a few deliveries of each handler. Those that are due last have usually failed most
+// recently. Of those, it takes one with the most frequent answer, because a single Retry-After can be due last.
+const readLatestFailures = `
+SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time, f.source_id,
+       coalesce((SELECT min(a.finished_at) - f.received_at FROM attempt AS a
+                 WHERE (a.id, a.handler_id) = (f.id, h.id) AND a.finished_at >= f.received_at
+                   AND a.response_status = ANY (@refusals) AND strpos(f.last_error, a.error) > 0), '0')
+FROM handler AS h
+CROSS JOIN LATERAL (
+    (SELECT id, status, last_error, max(next_retry_time) OVER () AS next_retry_time, source_id, received_at
+     FROM ((SELECT id, ` + pg.ShownStatus + ` AS status, last_error, next_retry_time, source_id, received_at,
+                   last_response_status
+            FROM delivery WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
+            ORDER BY next_retry_time DESC, id DESC LIMIT @look)
+           UNION ALL
+           (SELECT id, 'FAILED', last_error, coalesce(resume_at, now()), source_id, received_at, last_response_status
+            FROM delivery WHERE handler_id = h.id AND ` + pg.IsPassed + ` LIMIT @look)) AS d
+     WHERE status = 'FAILED' AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
+     ORDER BY count(*) OVER (PARTITION BY last_response_status) DESC, d.next_retry_time DESC, id DESC LIMIT 1)
+    UNION ALL
+    (SELECT *
+     FROM (SELECT id, status, last_error, next_retry_time, source_id, received_at FROM delivery
+           WHERE handler_id = ANY (ARRAY [h.id]) AND status = 'MANUAL_REQUIRED' -- as in readWaiting
+           ORDER BY handler_id DESC, id DESC LIMIT @look) AS d
+     WHERE @sources::bigint[] IS NULL OR source_id = ANY (@sources) LIMIT 1)
+) AS f
+WHERE h.deleted_at IS NULL AND (@handlers::bigint[] IS NULL OR h.id = ANY (@handlers))`
+
+// signatureRefusals are the statuses with which apps answer a wrong signature.
+var signatureRefusals = []int32{400, 401, 403, 500}
+
+// LatestFailures returns each handler's most recently failed deliveries.
+func (db *DB) LatestFailures(ctx context.Context, within *inbox.Reach) ([]inbox.LatestFailure, error) {
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"look": statsLeast, "refusals": signatureRefusals})
+	rows, _ := db.pool.Query(ctx, readLatestFailures, pg.Planned, args)
+	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.LatestFailure])
+	if err != nil {
+		return nil, fmt.Errorf("read the latest failures: %w", pg.MapError(err))
+	}
+	return list, nil
+}
