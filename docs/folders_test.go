@@ -87,3 +87,28 @@ func TestHoldsNameFiles(t *testing.T) {
 		}
 	}
 }
+
+// TestMaps: the package comments of the largest folders list each file once.
+func TestMaps(t *testing.T) {
+	t.Parallel()
+	row := regexp.MustCompile(`(?m)^//   - ([^:]+):`)
+	for _, folder := range []string{"../api", "../postgres"} {
+		var listed, there []string
+		for _, line := range row.FindAllSubmatch(readFile(t, folder+"/doc.go"), -1) {
+			listed = append(listed, strings.Split(string(line[1]), ", ")...)
+		}
+		files, err := filepath.Glob(folder + "/*.go")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, file := range files {
+			if name := strings.TrimSuffix(filepath.Base(file), ".go"); name != "doc" && !strings.HasSuffix(name, "_test") {
+				there = append(there, name)
+			}
+		}
+		slices.Sort(listed)
+		if !slices.Equal(listed, there) {
+			t.Errorf("%s/doc.go lists\n%s\nthe folder has\n%s", folder, listed, there)
+		}
+	}
+}
