@@ -195,7 +195,7 @@ linters:
 
         test-support:
           list-mode: lax
-          files: ["$all", "!$test", "!${base-path}/e2e/internal/**", "!${base-path}/internal/testing/exampleinbox/**"]
+          files: ["$all", "!$test", "!${base-path}/e2e/internal/**", "!${base-path}/internal/testing/**"]
           deny:
             - pkg: github.com/inboxd/inboxd/internal/testing/
               desc: only tests import their support

@@ -1,4 +1,4 @@
-// Package program implements the inboxd command line.
+// Package program runs the inboxd command line.
 //
 // To run handlers in the same process, build your own binary. It has all of inboxd's commands:
 //

@@ -33,7 +33,7 @@ func Keyboard(stdout, stderr io.Writer) io.Reader {
 	return os.Stdin
 }
 
-// ConnectForSecrets is like connect, for commands that send a source's secrets. In an interactive session, the client
+// ConnectForSecrets is like Connect, for commands that send a source's secrets. In an interactive session, the client
 // asks for confirmation if a value doesn't look like a secret, such as a placeholder. It never prompts a script.
 func (f *RemoteFlags) ConnectForSecrets(c *IO) (*client.Client, error) {
 	api, err := f.Connect()

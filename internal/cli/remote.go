@@ -13,7 +13,7 @@ type APIFlags struct {
 
 	Typed map[string]string `kong:"-"` // the flags on the command line
 	Login *StoredLogin      `kong:"-"` // nil unless API comes from a profile or from inboxd dev
-	HTTP  *http.Client      `kong:"-"` // that of the latest connect
+	HTTP  *http.Client      `kong:"-"` // that of the latest Connect
 }
 
 // connection marks the commands whose flags UseStoredLogin completes.

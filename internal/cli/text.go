@@ -34,7 +34,7 @@ func OrDash(text *string) Untrusted {
 	return Untrusted(*text)
 }
 
-// Pasteable is like untrusted, for a text that may contain a command. Quotes alone are no reason to escape it.
+// Pasteable is like Untrusted, for a text that may contain a command. Quotes alone are no reason to escape it.
 func Pasteable(text string) string {
 	if OneLine(text) == text {
 		return text

@@ -22,12 +22,12 @@ import (
 )
 
 const (
-	listenBatch = 100 // messages per poll
-	// listenWait is the wait of a poll. It is short, because only a missing response reveals a dead connection.
-	listenWait = 3 * time.Second
-	// listenSilence is how long an established connection may be silent before it counts as dead.
-	listenSilence = listenWait + 5*time.Second
-	// connectTimeout replaces listenSilence while there is no connection, so that a slow API is still usable.
+	pollSize = 100 // messages per poll
+	// pollWait is the wait of a poll. It is short, because only a missing response reveals a dead connection.
+	pollWait = 3 * time.Second
+	// maxSilence is how long an established connection may be silent before it counts as dead.
+	maxSilence = pollWait + 5*time.Second
+	// connectTimeout replaces maxSilence while there is no connection, so that a slow API is still usable.
 	connectTimeout = 20 * time.Second
 
 	minReconnectDelay = 100 * time.Millisecond
@@ -127,7 +127,7 @@ func (p *poller) run(ctx context.Context) error {
 
 // poll makes one request. While the queue is full, it asks for no messages, and only checks the connection.
 func (p *poller) poll(ctx context.Context) error {
-	limit, wait, silence := listenBatch, listenWait, listenSilence
+	limit, wait, silence := pollSize, pollWait, maxSilence
 	if p.lost {
 		wait, silence = 0, connectTimeout
 	}

@@ -35,21 +35,22 @@ func Run(ctx context.Context, c *cli.IO, args []string) int {
 		}
 		return usage.ReportUsageError(stderr, cli.Selected(wrong.Context), err)
 	}
-	if err := cli.ApplyOutputFlag(cli.Selected(command)); err != nil {
-		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+	node := cli.Selected(command)
+	if err := cli.ApplyOutputFlag(node); err != nil {
+		return usage.ReportUsageError(stderr, node, err)
 	}
-	if err := usage.CheckEnums(cli.Selected(command)); err != nil {
-		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+	if err := usage.CheckEnums(node); err != nil {
+		return usage.ReportUsageError(stderr, node, err)
 	}
-	c.WarnOfMistakes(cli.Selected(command))
+	c.WarnOfMistakes(node)
 	if err := usage.CheckArguments(command, stderr); err != nil {
-		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+		return usage.ReportUsageError(stderr, node, err)
 	}
 	if err := c.UseStoredLogin(command); err != nil {
-		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+		return usage.ReportUsageError(stderr, node, err)
 	}
-	if ctx, err = cli.WithDatabasePassword(ctx, cli.FlagValues(cli.Selected(command))); err != nil {
-		return usage.ReportUsageError(stderr, cli.Selected(command), err)
+	if ctx, err = cli.WithDatabasePassword(ctx, cli.FlagValues(node)); err != nil {
+		return usage.ReportUsageError(stderr, node, err)
 	}
 	command.BindTo(ctx, (*context.Context)(nil))
 	c.Times.PrintInterpreted(stderr)
@@ -61,10 +62,10 @@ func Run(ctx context.Context, c *cli.IO, args []string) int {
 		return cli.ExitBrokenPipe
 	}
 	if wrong, ok := errors.AsType[cli.UsageError](err); ok {
-		return usage.ReportUsageError(stderr, cli.Selected(command), wrong)
+		return usage.ReportUsageError(stderr, node, wrong)
 	}
 	if err != nil {
-		hint := usage.SuggestName(ctx, cli.Selected(command), err) + c.Login.Hint(err)
+		hint := usage.SuggestName(ctx, node, err) + c.Login.Hint(err)
 		fmt.Fprintf(cli.PlainText{To: stderr}, "inboxd: %v%s\n", err, hint)
 		if refusal, ok := errors.AsType[*client.Error](err); ok {
 			return cli.RemoteStatus(refusal)
