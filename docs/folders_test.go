@@ -102,7 +102,8 @@ func TestMaps(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, file := range files {
-			if name := strings.TrimSuffix(filepath.Base(file), ".go"); name != "doc" && !strings.HasSuffix(name, "_test") {
+			name := strings.TrimSuffix(filepath.Base(file), ".go")
+			if name != "doc" && !strings.HasSuffix(name, "_test") {
 				there = append(there, name)
 			}
 		}

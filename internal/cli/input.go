@@ -36,7 +36,8 @@ func ReadSecrets(files, references []string) ([]string, error) {
 	}
 	for _, reference := range references {
 		if !strings.HasPrefix(reference, "env:") && !strings.HasPrefix(reference, "file:") {
-			return nil, errors.New("--secret-ref must begin with env: or file:; give the secret itself with --secret-file")
+			return nil, errors.New("--secret-ref must begin with env: or file:; " +
+				"give the secret itself with --secret-file")
 		}
 		secrets = append(secrets, reference)
 	}

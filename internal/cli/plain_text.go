@@ -48,7 +48,8 @@ func (c *IO) WriteBody(body []byte) error {
 	}
 	_, err := c.Out.Write(shown)
 	if len(shown) != len(body) && IsTerminal(c.Err) {
-		fmt.Fprintln(c.Err, "\nnote: control characters are shown as escapes. For the exact bytes, redirect the output.")
+		fmt.Fprintln(c.Err,
+			"\nnote: control characters are shown as escapes. For the exact bytes, redirect the output.")
 	}
 	return err
 }

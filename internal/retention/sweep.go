@@ -87,8 +87,8 @@ func nextBlocks(
 // sweeps has two statements for each swept table: one checks whether any row has expired, and one deletes the expired
 // rows of a page. The latter uses no join and no index, so that two concurrent leaders delete in the same order.
 var sweeps = map[inbox.SweptTable]sweepStatements{
-	// A key is deleted only after its message, so it outlives all unfinished deliveries. Its business key is deleted with
-	// it.
+	// A key is deleted only after its message, so it outlives all unfinished deliveries. Its business key is deleted
+	// with it.
 	inbox.SweptKeys: {`
 SELECT EXISTS (SELECT FROM source WHERE key_days > 0 AND created_at < now() - make_interval(days => key_days))`, `
 WITH gone AS (
@@ -184,7 +184,8 @@ func (db *DB) Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep
 		args := pgx.NamedArgs{"days": days}
 		if sweep.Next == 0 {
 			worthwhile := false
-			if err := tx.QueryRow(ctx, sweeps[table].worthwhile, pg.Planned, args).Scan(&worthwhile); err != nil || !worthwhile {
+			row := tx.QueryRow(ctx, sweeps[table].worthwhile, pg.Planned, args)
+			if err := row.Scan(&worthwhile); err != nil || !worthwhile {
 				sweep.Done = err == nil
 				return err
 			}

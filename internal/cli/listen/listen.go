@@ -236,7 +236,8 @@ func (cmd *ListenersCommand) Run(ctx context.Context, c *cli.IO, api *client.Cli
 			if !l.Connected {
 				state = "disconnected, expires at " + cli.Stamp(l.ExpiresAt)
 			}
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", l.Name, cli.Untrusted(l.Owner), subscription(l), cli.Untrusted(l.To), state)
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", l.Name, cli.Untrusted(l.Owner), subscription(l), cli.Untrusted(l.To),
+				state)
 		}
 	})
 }

@@ -241,8 +241,9 @@ func (cmd *Command) readToken(ctx context.Context, c *cli.IO, api string) (strin
 	}
 	token := saved.Unquoted(string(saved.Text(text)))
 	if token == "" || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
-		return "", cli.UsageError{Err: errors.New("expected one token at the prompt, on standard input, in --token-file " +
-			"or in INBOXD_TOKEN. An admin creates tokens in the console, or with inboxd tokens create")}
+		return "", cli.UsageError{Err: errors.New("expected one token at the prompt, on standard input, " +
+			"in --token-file or in INBOXD_TOKEN. " +
+			"An admin creates tokens in the console, or with inboxd tokens create")}
 	}
 	return token, nil
 }
@@ -295,7 +296,8 @@ func (cmd *profilesList) Run(c *cli.IO) error {
 	return cmd.Show(c, found, func(w io.Writer) {
 		fmt.Fprintln(w, "NAME\tURL\tDEFAULT")
 		for _, p := range found.Items {
-			fmt.Fprintf(w, "%s\t%s\t%s\n", p.Name, cli.Untrusted(p.URL), map[bool]string{true: "yes", false: "-"}[p.Default])
+			fmt.Fprintf(w, "%s\t%s\t%s\n", p.Name, cli.Untrusted(p.URL),
+				map[bool]string{true: "yes", false: "-"}[p.Default])
 		}
 	})
 }

@@ -45,8 +45,8 @@ func (f *tokenStoreFlags) use(ctx context.Context, call func(tokenStore) error) 
 		return call(databaseTokens{db})
 	}
 	if f.Token == "" {
-		return cli.UsageError{Err: fmt.Errorf("%w\nWith --database-url (or INBOXD_DATABASE_URL), this command needs no token",
-			cli.MissingToken())}
+		return cli.UsageError{Err: fmt.Errorf(
+			"%w\nWith --database-url (or INBOXD_DATABASE_URL), this command needs no token", cli.MissingToken())}
 	}
 	api, err := (&cli.RemoteFlags{APIFlags: f.APIFlags, Token: f.Token}).Connect()
 	if err != nil {

@@ -123,7 +123,8 @@ func (cmd *deliveriesGet) Run(ctx context.Context, c *cli.IO, api *client.Client
 		}
 		for _, o := range found.Outcomes {
 			if o.ResponseBody != nil {
-				fmt.Fprintf(w, "%s\t-\t%s\n", cli.Stamp(o.FinishedAt), attemptDetail("done", o.Duration, *o.ResponseBody))
+				fmt.Fprintf(w, "%s\t-\t%s\n", cli.Stamp(o.FinishedAt),
+					attemptDetail("done", o.Duration, *o.ResponseBody))
 			}
 		}
 	})

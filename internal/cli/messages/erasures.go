@@ -109,7 +109,8 @@ func showErasure(c *cli.IO, f cli.PrintFlags, e client.Erasure) error {
 func erasureTable(w io.Writer, erasures []client.Erasure) {
 	fmt.Fprintln(w, "ID\tCREATED\tBY\tREASON\tSTATUS\tSEARCHED\tERASED\tLEFT\tDISCARDED\tQUARANTINED\tERROR")
 	for _, e := range erasures {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%d\t%d\t%d\t%d\t%d\t%s\n", e.ID, cli.Stamp(e.CreatedAt), cli.Untrusted(e.By),
-			cli.Untrusted(e.Reason), e.Status, e.Searched, e.Erased, e.Left, e.Discarded, e.Quarantined, cli.OrDash(e.Error))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%d\t%d\t%d\t%d\t%d\t%s\n", e.ID, cli.Stamp(e.CreatedAt),
+			cli.Untrusted(e.By), cli.Untrusted(e.Reason), e.Status, e.Searched, e.Erased, e.Left, e.Discarded,
+			e.Quarantined, cli.OrDash(e.Error))
 	}
 }

@@ -138,8 +138,8 @@ func gapCheckTable(w io.Writer, check client.GapCheck) {
 	fmt.Fprintln(w, "CHECK\tCAUSE\tSINCE\tUNTIL\tSTATUS\tLISTED\tMISSING\tREFUSED\tSTORED\tOTHER TYPES\tUNREADABLE")
 	fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%d\t%d\t%d\t%d\t%d\t%d\n", check.ID, cli.Untrusted(check.Cause),
 		cli.Stamp(check.Since),
-		cli.Stamp(check.Until), checkStatus(check), check.Listed, check.Missing, check.Refused, check.Stored, check.Other,
-		check.Unreadable)
+		cli.Stamp(check.Until), checkStatus(check), check.Listed, check.Missing, check.Refused, check.Stored,
+		check.Other, check.Unreadable)
 	if check.Note != nil {
 		fmt.Fprintln(w, cli.OneLine(*check.Note))
 	}
@@ -158,8 +158,8 @@ func gapEventTable(w io.Writer, events []client.GapEvent) {
 		if e.Problem != nil {
 			problem = cli.OneLine(*e.Problem)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", cli.Stamp(e.Time), cli.Untrusted(e.MessageID), cli.Untrusted(e.MessageType),
-			cli.OrDash(e.Request), problem)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", cli.Stamp(e.Time), cli.Untrusted(e.MessageID),
+			cli.Untrusted(e.MessageType), cli.OrDash(e.Request), problem)
 	}
 }
 

@@ -58,8 +58,8 @@ func lookupTimeline(w io.Writer, found []client.Found) {
 	fmt.Fprintln(w, "RECEIVED\tSOURCE\tTYPE\tMESSAGE\tMATCH\tHANDLER\tSTATUS\tLAST ERROR")
 	for _, f := range slices.Backward(found) {
 		m := f.Message
-		columns := fmt.Sprintf("%s\t%s\t%s\t%s\t%s", cli.Stamp(m.ReceivedAt), m.Source, cli.Untrusted(m.MessageType), m.ID,
-			matchText(m.Match))
+		columns := fmt.Sprintf("%s\t%s\t%s\t%s\t%s", cli.Stamp(m.ReceivedAt), m.Source, cli.Untrusted(m.MessageType),
+			m.ID, matchText(m.Match))
 		if len(f.Deliveries) == 0 {
 			fmt.Fprintf(w, "%s\t-\t%s\t-\n", columns, m.Status)
 		}

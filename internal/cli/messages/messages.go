@@ -86,8 +86,8 @@ func messageTable(w io.Writer, messages []client.Message) {
 		if m.ErasedAt != nil {
 			status += ", erased"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.ID, cli.Stamp(m.ReceivedAt), m.Source, cli.Untrusted(m.MessageType),
-			cli.Untrusted(m.MessageID), cli.OrDash(m.BizKey), status)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.ID, cli.Stamp(m.ReceivedAt), m.Source,
+			cli.Untrusted(m.MessageType), cli.Untrusted(m.MessageID), cli.OrDash(m.BizKey), status)
 	}
 }
 

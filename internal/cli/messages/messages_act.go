@@ -97,7 +97,8 @@ func copyExport(out, report io.Writer, export io.Reader) error {
 	for n := 0; ; n++ {
 		line, err := lines.ReadBytes('\n')
 		if err != nil {
-			return fmt.Errorf("the export is incomplete: it broke off after %s: %w", cli.Counted(n, "message", "messages"), err)
+			return fmt.Errorf("the export is incomplete: it broke off after %s: %w",
+				cli.Counted(n, "message", "messages"), err)
 		}
 		if !bytes.HasPrefix(line, []byte(`{"end":`)) {
 			if _, err := out.Write(line); err != nil {

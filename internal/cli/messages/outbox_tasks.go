@@ -34,8 +34,8 @@ func (cmd *tasksList) Run(ctx context.Context, c *cli.IO, api *client.Client) er
 	return cmd.Show(c, found, func(w io.Writer) {
 		fmt.Fprintln(w, "ID\tCREATED\tTYPE\tBIZ KEY\tORDERING KEY\tRETRIES\tBYTES\tERROR")
 		for _, t := range found.Items {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%d\t%d\t%s\n", t.ID, cli.Stamp(t.CreatedAt), cli.Untrusted(t.MessageType),
-				cli.OrDash(t.BizKey), cli.OrDash(t.OrderingKey),
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%d\t%d\t%s\n", t.ID, cli.Stamp(t.CreatedAt),
+				cli.Untrusted(t.MessageType), cli.OrDash(t.BizKey), cli.OrDash(t.OrderingKey),
 				t.RetryCount, t.BodySize, cli.Untrusted(t.LastError))
 		}
 	})
@@ -134,7 +134,8 @@ func (cmd *tasksRetry) awaitTasks(ctx context.Context, c *cli.IO, api *client.Cl
 		parked, err := parkedTasks(ctx, c, api, cmd.Source, cli.PageFlags{Limit: cli.MaxPage, All: true})
 		for ; err == nil && len(tasks) > 0; tasks = tasks[1:] {
 			if i := slices.IndexFunc(parked.Items, func(t client.Task) bool { return t.ID == tasks[0].ID }); i >= 0 {
-				fmt.Fprintf(c.Err, "Task %s is parked again: %s\n", tasks[0].ID, cli.Untrusted(parked.Items[i].LastError))
+				fmt.Fprintf(c.Err, "Task %s is parked again: %s\n", tasks[0].ID,
+					cli.Untrusted(parked.Items[i].LastError))
 				failure = cli.ExitError(1)
 				continue
 			}

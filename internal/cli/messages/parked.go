@@ -52,7 +52,8 @@ func (cmd *parkedCauses) Run(ctx context.Context, c *cli.IO, api *client.Client)
 		for _, cause := range found.Items {
 			fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\t%s\n",
 				cause.Handler, cause.LastErrorClass, cause.LastResponseStatus, cli.FormatCount(cause.Deliveries),
-				cli.Stamp(cause.Oldest), cli.Untrusted(strings.Join(cause.MessageTypes, ", ")), cli.Untrusted(cause.LastError))
+				cli.Stamp(cause.Oldest), cli.Untrusted(strings.Join(cause.MessageTypes, ", ")),
+				cli.Untrusted(cause.LastError))
 		}
 	})
 }

@@ -61,7 +61,8 @@ func quarantineTable(w io.Writer, requests []client.Quarantined) {
 			reason += ", from " + strings.Join(*q.DifferentFrom, " ")
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%d\n",
-			q.ID, cli.Stamp(q.ReceivedAt), q.Source, reason, cli.Untrusted(q.Client), cli.Untrusted(q.Method), q.BodySize)
+			q.ID, cli.Stamp(q.ReceivedAt), q.Source, reason, cli.Untrusted(q.Client), cli.Untrusted(q.Method),
+			q.BodySize)
 	}
 }
 

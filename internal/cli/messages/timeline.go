@@ -96,7 +96,8 @@ func foldEvents(events []client.Event) (rows []foldedEvent) {
 func (r foldedEvent) detail() cli.Untrusted {
 	switch detail := eventDetail(r.Event); {
 	case r.times > 1 && r.extra > 0:
-		return cli.Untrusted(fmt.Sprintf("%d times until %s, %d of them extra: ", r.times, cli.Stamp(r.At), r.extra)) + detail
+		repeats := fmt.Sprintf("%d times until %s, %d of them extra: ", r.times, cli.Stamp(r.At), r.extra)
+		return cli.Untrusted(repeats) + detail
 	case r.times > 1:
 		return cli.Untrusted(fmt.Sprintf("%d times until %s: ", r.times, cli.Stamp(r.At))) + detail
 	case r.extra > 0:

@@ -388,8 +388,8 @@ func (cmd *handlersBlocked) Run(ctx context.Context, c *cli.IO, api *client.Clie
 	return cmd.Show(c, found, func(w io.Writer) {
 		fmt.Fprintln(w, "SOURCE\tORDERING KEY\tDELIVERY\tCLAIM SEQ\tSTATUS\tRECEIVED\tWAITING\tERROR")
 		for _, k := range found.Items {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\t%s\n", k.Source, cli.Untrusted(k.OrderingKey), k.Delivery, k.ClaimSeq,
-				k.Status, cli.Stamp(k.ReceivedAt), cli.FormatCount(k.Waiting), cli.OrDash(k.LastError))
+			fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\t%s\n", k.Source, cli.Untrusted(k.OrderingKey), k.Delivery,
+				k.ClaimSeq, k.Status, cli.Stamp(k.ReceivedAt), cli.FormatCount(k.Waiting), cli.OrDash(k.LastError))
 		}
 	})
 }
@@ -442,7 +442,8 @@ func pullTokenHint(ctx context.Context, api *client.Client, flags *cli.APIFlags,
 	}
 	command := fmt.Sprintf("inboxd tokens create %s --pull %s", name, handler)
 	if cli.HasStatus(err, http.StatusForbidden) {
-		return "Your token can't create tokens. For its workers, ask an admin of all sources and handlers to run: " + command
+		return "Your token can't create tokens. " +
+			"For its workers, ask an admin of all sources and handlers to run: " + command
 	}
 	for _, flag := range []string{"profile", "api"} {
 		if value, ok := flags.Typed[flag]; ok {

@@ -63,7 +63,8 @@ func (cmd *SendCommand) Run(ctx context.Context, c *cli.IO) error {
 		}
 		if answer.realSource && answer.Status/100 == 2 && !warned {
 			warned = true
-			fmt.Fprintf(c.Err, "warning: %s isn't a mock source, so its handlers get this made-up event like a real one.\n"+
+			fmt.Fprintf(c.Err, "warning: %s isn't a mock source, so its handlers get this made-up event "+
+				"like a real one.\n"+
 				"To test apart from real events: inboxd sources create NAME --provider SHEET --mock\n", cmd.Source)
 		}
 		fmt.Fprintf(c.Out, "%s  %s\n", time.Now().Format(cli.ClockFormat), answer)

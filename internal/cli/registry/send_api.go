@@ -35,11 +35,11 @@ func (cmd *SendCommand) usesAPI() bool {
 func (cmd *SendCommand) throughAPI(ctx context.Context, body []byte) (func() (SendResult, error), error) {
 	switch {
 	case cmd.To != "" || cmd.Public != "":
-		return nil, cli.UsageError{Err: errors.New("--to and --public-url need --database-url; with a token, the server " +
-			"itself signs and receives the event")}
+		return nil, cli.UsageError{Err: errors.New("--to and --public-url need --database-url; with a token, " +
+			"the server itself signs and receives the event")}
 	case cmd.Token == "":
-		return nil, cli.UsageError{Err: fmt.Errorf("%w\nWith --database-url (or INBOXD_DATABASE_URL), send needs no token",
-			cli.MissingToken())}
+		return nil, cli.UsageError{Err: fmt.Errorf(
+			"%w\nWith --database-url (or INBOXD_DATABASE_URL), send needs no token", cli.MissingToken())}
 	case len(body) > maxAPIEvent:
 		return nil, cli.UsageError{Err: fmt.Errorf("a body of more than %d KiB needs --database-url", maxAPIEvent>>10)}
 	}
@@ -56,8 +56,9 @@ func (cmd *SendCommand) throughAPI(ctx context.Context, body []byte) (func() (Se
 		tested, err := client.Read[client.SourceTested](api.TestSource(ctx, cmd.Source, event))
 		return SendResult{
 			Status: tested.ResponseStatus, Message: strings.Join(tested.Messages, ","),
-			Duplicate: tested.Result == client.TestDuplicate, text: cli.Printable(strings.TrimSpace(tested.ResponseBody)),
-			took: time.Since(started), realSource: tested.Mock != nil && !*tested.Mock,
+			Duplicate: tested.Result == client.TestDuplicate,
+			text:      cli.Printable(strings.TrimSpace(tested.ResponseBody)), took: time.Since(started),
+			realSource: tested.Mock != nil && !*tested.Mock,
 		}, err
 	}, err
 }

@@ -32,7 +32,8 @@ func printLookupKeys(ctx context.Context, w io.Writer, api *client.Client, sourc
 	}
 	fmt.Fprintf(w, "\nLookup keys: %s\n", cli.Untrusted(strings.Join(source.LookupKeys, " ")))
 	i, err := client.Read[client.Indexing](api.GetIndexing(ctx, source.Name))
-	counts := fmt.Sprintf("%s, %d of them with a value", cli.Counted(int(i.Examined), "message", "messages"), i.WithValues)
+	counts := fmt.Sprintf("%s, %d of them with a value", cli.Counted(int(i.Examined), "message", "messages"),
+		i.WithValues)
 	switch {
 	case err != nil:
 		fmt.Fprintf(w, "The state of the indexing is unknown: %v\n", err)

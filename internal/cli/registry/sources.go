@@ -124,7 +124,8 @@ func (cmd *sourcesTest) Run(ctx context.Context, c *cli.IO, api *client.Client) 
 			fmt.Fprintf(w, "duplicate of message %s\n", strings.Join(tested.Messages, ", "))
 		default:
 			fmt.Fprintf(w, "refused for %s: %s\nThe provider would get the response %d %s\n",
-				cli.OrDash(tested.RefusedFor), cli.OrDash(tested.Advice), tested.ResponseStatus, cli.Untrusted(tested.ResponseBody))
+				cli.OrDash(tested.RefusedFor), cli.OrDash(tested.Advice), tested.ResponseStatus,
+				cli.Untrusted(tested.ResponseBody))
 		}
 		for _, remark := range tested.Remarks {
 			fmt.Fprintln(w, cli.Pasteable(remark))
@@ -226,7 +227,8 @@ type sourceWithPath struct {
 
 // printSource prints the source after it was created or changed.
 func (f *sourceFlags) printSource(
-	ctx context.Context, c *cli.IO, api *client.Client, remote *cli.RemoteFlags, now client.Source, access *client.Access,
+	ctx context.Context, c *cli.IO, api *client.Client, remote *cli.RemoteFlags,
+	now client.Source, access *client.Access,
 ) error {
 	if now.SecretWarning != nil {
 		c.Warn(*now.SecretWarning)
@@ -263,7 +265,8 @@ func printSourceURL(w io.Writer, source client.Source, secrets ...string) {
 		fmt.Fprintf(w, line, cli.Untrusted(*source.URL+"?"+url.Values{*name: secrets}.Encode()))
 		fmt.Fprintln(w, "Warning: This URL contains the secret. Keep this output out of logs, such as those of a script.")
 	default:
-		fmt.Fprintf(w, line+"Replace SECRET with the source's secret.\n", cli.Untrusted(*source.URL+"?"+*name+"=SECRET"))
+		fmt.Fprintf(w, line+"Replace SECRET with the source's secret.\n",
+			cli.Untrusted(*source.URL+"?"+*name+"=SECRET"))
 	}
 	called, err := url.Parse(*source.URL)
 	if err != nil {

@@ -48,7 +48,8 @@ func hintUnregistered(w io.Writer, paths []client.UnregisteredPath) {
 		if p.Requests > 1 {
 			times = fmt.Sprintf("%d times, last", p.Requests)
 		}
-		fmt.Fprintf(w, "requests came to %s, %s at %s%s\n", cli.Untrusted(p.Path), times, cli.Stamp(p.LastAt), pathMistake(p))
+		fmt.Fprintf(w, "requests came to %s, %s at %s%s\n", cli.Untrusted(p.Path), times, cli.Stamp(p.LastAt),
+			pathMistake(p))
 	}
 }
 

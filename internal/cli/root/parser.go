@@ -24,7 +24,9 @@ func NewParser(ctx context.Context, c *cli.IO, exit func(status int), args []str
 		kong.DefaultEnvars("INBOXD"),
 		kong.PostBuild(cli.RestrictEnvFlags),
 		kong.PostBuild(usage.WatchRepeats),
-		kong.Help(func(_ kong.HelpOptions, k *kong.Context) error { return usage.WriteShortHelp(c.Out, cli.Selected(k)) }),
+		kong.Help(func(_ kong.HelpOptions, k *kong.Context) error {
+			return usage.WriteShortHelp(c.Out, cli.Selected(k))
+		}),
 		kong.Resolvers(kong.ResolverFunc(c.DevDatabase)),
 		kong.Writers(c.Out, c.Err),
 		kong.Exit(exit),

@@ -233,7 +233,8 @@ func (cmd *spoolDiscard) Run(ctx context.Context, c *cli.IO) error {
 	n, err := cmd.each(ctx, func(files spool.Files, h *spool.Held) error {
 		switch {
 		case h.Reason == spool.Unreadable && len(cmd.Files) == 0: // perhaps only this command can't read it
-			return fmt.Errorf("%s can't be read, so it is deleted only by its name: %s", cli.Untrusted(h.Name), h.Detail)
+			return fmt.Errorf("%s can't be read, so it is deleted only by its name: %s", cli.Untrusted(h.Name),
+				h.Detail)
 		case !cmd.Yes:
 			return nil
 		}

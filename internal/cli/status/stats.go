@@ -48,7 +48,8 @@ func (cmd *StatsCommand) Run(ctx context.Context, c *cli.IO, api *client.Client)
 		}
 		for _, o := range found.Outboxes {
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n",
-				o.Source, cli.FormatCount(o.Pending), stampOrDash(o.OldestDue), cli.FormatCount(o.Parked), cli.OrDash(o.Problem))
+				o.Source, cli.FormatCount(o.Pending), stampOrDash(o.OldestDue), cli.FormatCount(o.Parked),
+				cli.OrDash(o.Problem))
 		}
 		if len(found.Queues) > 0 {
 			fmt.Fprintln(w, "\nQUEUE\tLAG\tOLDEST\tHELD\tPROBLEM")

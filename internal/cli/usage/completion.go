@@ -253,9 +253,8 @@ func choices(v *kong.Value) []string {
 // choicesOf lists the values of the API's enum types.
 var choicesOf = map[reflect.Type][]string{
 	reflect.TypeFor[client.Status](): cli.Strings(inbox.Statuses()),
-	reflect.TypeFor[client.DeliveryStatus](): cli.Strings(slices.DeleteFunc(inbox.Statuses(), func(s inbox.Status) bool {
-		return s == inbox.Duplicate || s == inbox.Unrouted
-	})),
+	reflect.TypeFor[client.DeliveryStatus](): cli.Strings(slices.DeleteFunc(inbox.Statuses(),
+		func(s inbox.Status) bool { return s == inbox.Duplicate || s == inbox.Unrouted })),
 	reflect.TypeFor[client.JobFilterStatus](): {"DONE", "DISCARDED", "UNROUTED", "DUPLICATE"}, // to replay
 	reflect.TypeFor[client.JobStatus]():       {"running", "done", "cancelled", "failed"},
 	reflect.TypeFor[inbox.Class]():            cli.Strings(errorClasses),
