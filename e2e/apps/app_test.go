@@ -36,6 +36,8 @@ type event struct {
 	} `json:"data"`
 }
 
+func eventID(object string, version int) string { return fmt.Sprintf("evt_%s_%d", object, version) }
+
 // The types of events. The app handles the first two.
 const (
 	created, updated = "customer.created", "customer.updated"
@@ -113,7 +115,7 @@ func (a *app) send(object, eventType string) {
 	a.mu.Lock()
 	a.versions[object]++
 	e.Data.Object.ID, e.Data.Object.Kind, e.Data.Object.Version = object, "customer", a.versions[object]
-	e.ID = fmt.Sprintf("evt_%s_%d", object, a.versions[object])
+	e.ID = eventID(object, a.versions[object])
 	if (eventType == created || eventType == updated) && !e.isBad() {
 		a.sentAt[e.ID], a.newest[object] = time.Now(), a.versions[object]
 	}
@@ -177,7 +179,8 @@ func (a *app) await(prefix string, from time.Time, limit time.Duration) {
 	}
 }
 
-// wantStale checks how many objects don't have their newest state.
+// wantStale checks how many objects don't have their newest state. inboxd must have noted the event that left each of
+// them stale, because the finding order_broken and its replay start from these notes.
 func (a *app) wantStale(most int) {
 	a.t.Helper()
 	a.world.CheckClean(a.t)
@@ -185,8 +188,13 @@ func (a *app) wantStale(most int) {
 	defer a.mu.Unlock()
 	stale, calls := 0, 0
 	for object, version := range a.newest {
-		if a.state[object] != version {
-			stale++
+		if a.state[object] == version {
+			continue
+		}
+		stale++
+		const noted = `SELECT count(*) FROM order_break JOIN inbox_message USING (id, received_at) WHERE message_id = $1`
+		if last := eventID(object, a.state[object]); a.world.Count(a.t, noted, last) == 0 {
+			a.t.Errorf("%s has left its object stale, and inboxd hasn't noted that", last)
 		}
 	}
 	for _, times := range a.calls {
