@@ -128,7 +128,8 @@ func (s *scenario) newHandler(name string) *drawnHandler {
 func (s *scenario) addConnected(t *testing.T, provider string) {
 	t.Helper()
 	h := s.newHandler(provider)
-	h.app, h.source, h.ordered = s.connect(t, provider, s.answers(t, h)), provider, true
+	h.app, h.source = s.connect(t, provider, s.answers(t, h)), provider
+	h.ordered, h.passRejected = true, true
 	s.Call(t, http.MethodPatch, "/handlers/"+h.name, map[string]any{
 		"timeout": "20s", "backoff_base": "100ms", "backoff_cap": "1s", "max_retry_count": 100, "breaker_pause": "1s",
 	}, nil)
