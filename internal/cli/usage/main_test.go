@@ -2,6 +2,7 @@ package usage_test
 
 import (
 	"os"
+	"runtime/debug"
 	"testing"
 )
 
@@ -14,5 +15,6 @@ func TestMain(m *testing.M) {
 	defer os.RemoveAll(config)
 	_ = os.Setenv("INBOXD_CONFIG_DIR", config)
 	_ = os.Unsetenv("INBOXD_PROFILE")
+	debug.SetGCPercent(400) // as program.Main does; the tests build hundreds of parsers
 	m.Run()
 }
