@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
@@ -17,7 +16,6 @@ import (
 // seen is a request that an app has answered.
 type seen struct {
 	name                            string
-	at                              time.Duration // of its arrival, since the app's start
 	accepted, replay, late, fetched bool
 }
 
@@ -30,9 +28,8 @@ type app struct {
 // newApp starts an app and returns its URL. If accepts is nil, it accepts everything.
 func newApp(t *testing.T, accepts func(event string) bool) (*app, string) {
 	t.Helper()
-	a, started := &app{}, time.Now()
+	a := &app{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		at := time.Since(started)
 		var body struct {
 			Name   string
 			Events []struct{ Name string } // with as_provider, an event of GoCardless is a batch of one
@@ -45,7 +42,7 @@ func newApp(t *testing.T, accepts func(event string) bool) (*app, string) {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		a.seen = append(a.seen, seen{
-			body.Name, at, accepted, r.Header.Get("Inbox-Replay") != "0", r.Header.Get("Inbox-Late") != "",
+			body.Name, accepted, r.Header.Get("Inbox-Replay") != "0", r.Header.Get("Inbox-Late") != "",
 			r.Header.Get("Inbox-Fetched") != "",
 		})
 		if !accepted {

@@ -11,8 +11,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/retries"
 	"github.com/inboxd/inboxd/internal/testing/eventstest"
 	"github.com/inboxd/inboxd/internal/testing/long"
 )
@@ -128,8 +130,7 @@ func (s *scenario) newHandler(name string) *drawnHandler {
 func (s *scenario) addConnected(t *testing.T, provider string) {
 	t.Helper()
 	h := s.newHandler(provider)
-	h.app, h.source = s.connect(t, provider, s.answers(t, h)), provider
-	h.ordered, h.passRejected = true, true
+	h.app, h.source, h.ordered = s.connect(t, provider, s.answers(t, h)), provider, true
 	s.Call(t, http.MethodPatch, "/handlers/"+h.name, map[string]any{
 		"timeout": "20s", "backoff_base": "100ms", "backoff_cap": "1s", "max_retry_count": 100, "breaker_pause": "1s",
 	}, nil)
@@ -151,21 +152,30 @@ func (s *scenario) addHandler(t *testing.T) string {
 	return h.name
 }
 
-// answers returns the decisions of a handler's app. Some answers are slow, and some are failures.
+// answers returns the decisions of a handler's app. Some answers are slow, and some are failures. The app accepts an
+// event that it has rejected for the hold of pass_rejected, so that strict order is due however slowly the steps run.
 func (s *scenario) answers(t *testing.T, h *drawnHandler) func(event string) bool {
+	rejectedSince := map[string]time.Time{} // guarded by s.mu
 	return func(event string) bool {
 		s.mu.Lock()
 		h.attempts[event]++
 		luck := crc32.ChecksumIEEE(fmt.Append(nil, h.name, event, h.attempts[event])) % 10
-		down, nextStep := h.down, s.nextStep
+		since, wasRejected := rejectedSince[event]
+		holdIsOver := wasRejected && time.Since(since) >= retries.Hold
+		accepts, nextStep := holdIsOver || luck > 0 && !h.down, s.nextStep
+		if accepts {
+			delete(rejectedSince, event)
+		} else if !wasRejected {
+			rejectedSince[event] = time.Now()
+		}
 		s.mu.Unlock()
-		if luck >= 7 && nextStep != nil {
+		if luck >= 7 && nextStep != nil && !holdIsOver {
 			select {
 			case <-nextStep:
 			case <-t.Context().Done():
 			}
 		}
-		return luck > 0 && !down
+		return accepts
 	}
 }
 
