@@ -33,9 +33,7 @@ func answerBad(status int) func(*app, *event, http.ResponseWriter, *http.Request
 	}
 }
 
-// TestDatabaseIsDown also kills the first instance, which is the leader. The ignored event passes the two before it, so
-// a later event's retry doesn't wait for their pauses. If the app returns just as that retry is sent, the object ends
-// stale. The number of such retries grows with the backlog, so the limit is a share of the objects.
+// TestDatabaseIsDown also kills the first instance, which is the leader.
 func TestDatabaseIsDown(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
@@ -54,7 +52,7 @@ func TestDatabaseIsDown(t *testing.T) {
 			<-recovery
 			a.down.Store(false)
 			a.await("", time.Now(), test.catchUp+test.outage/3) // no new event comes, so the pause applies
-			a.wantStale(test.objects / 20)
+			a.wantStale(1)
 		})
 	}
 }
