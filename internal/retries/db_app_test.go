@@ -27,6 +27,7 @@ type passingApp struct {
 	stale    int // the number of further answers that fail anyway
 
 	breakerOpen bool // failures use up no retry
+	unreported  bool // results don't reach handler_activity
 
 	names            map[int64]string
 	runs             map[string]int
@@ -96,6 +97,7 @@ func (a *passingApp) sample() {
 
 // review is the leader's review, followed by all attempts that are due.
 func (a *passingApp) review() {
+	requests, accepted := a.requests, len(a.accepted)
 	a.reviewLanes()
 	for claims := a.MustClaim(a.t, 100); len(claims) > 0; claims = a.MustClaim(a.t, 100) {
 		var results []inbox.Result
@@ -105,6 +107,17 @@ func (a *passingApp) review() {
 		if a.MustRecord(a.t, results...); a.requests > 10_000 {
 			a.t.Fatal("the attempts don't end")
 		}
+	}
+	if a.requests > requests && !a.unreported {
+		a.report(len(a.accepted) - accepted)
+	}
+}
+
+// report updates the handler's activity, as a processor does.
+func (a *passingApp) report(done int) {
+	counts := []inbox.Results{{SourceID: a.SourceID, HandlerID: a.HandlerID, Done: int64(done)}}
+	if err := a.CountResults(a.t.Context(), counts); err != nil {
+		a.t.Fatal(err)
 	}
 }
 
@@ -133,6 +146,7 @@ func (a *passingApp) answer(c inbox.Claim) inbox.Result {
 
 const ageRows = `
 WITH lanes AS (UPDATE lane SET review_at = review_at - $1::interval),
+activity AS (UPDATE handler_activity SET done_at = done_at - $1),
 recoveries AS (UPDATE handler_turn SET recovered_at = recovered_at - $1)
 UPDATE delivery
 SET next_retry_time = next_retry_time - $1, resume_at = resume_at - $1, asked_until = asked_until - $1,

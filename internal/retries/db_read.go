@@ -44,9 +44,10 @@ const (
     WHERE NOT (` + hasFailed + `) OR asked_until IS NOT NULL AND last_failure = ANY (@answers::text[])
        OR scanned = @scan LIMIT 2`
 
-	// oldestAndNext reads the failed deliveries at the lane's start, and those after the one whose attempt has ended.
+	// oldestAndNext reads the failed deliveries at the lane's start, after the passed ones, and after the one whose
+	// attempt has ended.
 	oldestAndNext = `
-    SELECT d.*, 0 FROM unnest(ARRAY [0, g.ended]) AS after (id) CROSS JOIN LATERAL (
+    SELECT d.*, 0 FROM unnest(ARRAY [0, l.passed_by, g.ended]) AS after (id) CROSS JOIN LATERAL (
         SELECT * FROM delivery
         WHERE ` + failedInLane + ` AND (type_hash, id) > (` + seen + `, after.id) AND type_hash <= ` + seen + `
         ORDER BY type_hash, id LIMIT 2
@@ -73,9 +74,13 @@ CROSS JOIN LATERAL (
 // laneScan is how many of a lane's deliveries one read may scan.
 const laneScan = 1000
 
+// readHandlers assumes that a handler without any activity works, because a processor need not report its results.
 const readHandlers = `
-SELECT now(), h.id, h.pass_rejected, h.rate_limit, h.tenant_rate, t.recovered_at
-FROM handler AS h LEFT JOIN handler_turn AS t ON t.handler_id = h.id
+SELECT now(), h.id, h.pass_rejected, h.rate_limit, h.tenant_rate,
+       CASE WHEN a.handler_id IS NULL THEN now() ELSE a.done_at END, t.recovered_at
+FROM handler AS h
+LEFT JOIN handler_activity AS a ON a.handler_id = h.id
+LEFT JOIN handler_turn AS t ON t.handler_id = h.id
 WHERE h.id = ANY (@handlers::bigint[])`
 
 // storedLane is a locked lane, with what has been read of it.
@@ -147,7 +152,8 @@ func (f *facts) scanHandlers(rows pgx.Rows) error {
 			h                storedHandler
 			rate, tenantRate float64
 		)
-		err := rows.Scan(&f.now, &id, &h.passRejected, &rate, &tenantRate, pg.Nullable(&h.RecoveredAt))
+		err := rows.Scan(&f.now, &id, &h.passRejected, &rate, &tenantRate,
+			pg.Nullable(&h.AcceptedAt), pg.Nullable(&h.RecoveredAt))
 		if err != nil {
 			return err
 		}

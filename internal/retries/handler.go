@@ -8,6 +8,7 @@ const recoveryEvery = 5 * time.Minute
 
 // Handler has the facts that the deliveries of one handler share.
 type Handler struct {
+	AcceptedAt  time.Time     // when it last accepted any message; known a few seconds late
 	RecoveredAt time.Time     // when it began to accept deliveries that had been failing for Hold
 	RateWait    time.Duration // how long an attempt may have to wait for its rate limits
 }

@@ -39,8 +39,8 @@ func (d *Delivery) failed() bool { return !d.FirstFailed.IsZero() }
 
 // Lane is a lane of a handler with pass_rejected, while none of its deliveries is in flight.
 type Lane struct {
-	// Deliveries is sorted by number. It may lack failed deliveries, but has the two oldest, the one that is due first,
-	// the first that holds the lane, the one whose attempt has just ended, and the next failed one after that.
+	// Deliveries is sorted by number. It may lack failed deliveries, but has those that serve as checks, the one that
+	// is due first, the first that holds the lane, the one whose attempt has just ended, and the next failed one.
 	Deliveries []Delivery
 	PassedBy   int64 // the highest number that was accepted out of turn; 0 if none was
 }
@@ -62,7 +62,9 @@ type Plan struct {
 	PastBreaker bool // Head is a check that an open breaker lets through, like the first attempt that waits for it
 }
 
-func (p Plan) isProbe() bool { return !p.ProbeUntil.IsZero() }
+func (p *Plan) isProbe() bool { return !p.ProbeUntil.IsZero() }
+
+func (p *Plan) reviewBy(t time.Time) { p.ReviewAt = instant.Earliest(cmp.Or(p.ReviewAt, t), t) }
 
 func (a *Attempt) hadFailedLong() bool { return a.failed() && a.Ended.Sub(a.FirstFailed) >= Hold }
 
@@ -91,7 +93,7 @@ func (l *Lane) AfterFailure(h *Handler, a *Attempt, now time.Time) Plan {
 		return l.Plan(h, now)
 	}
 	until := a.Ended.Add(probeWithin + h.RateWait)
-	if lastCheck := goals[min(failed, mostChecks-1)]; l.waitsForOutage(lastCheck.Delivery) {
+	if lastCheck := l.lastCheck(failed); l.waitsForOutage(lastCheck) {
 		until = lastCheck.LastFailed.Add(probeWithinDown + h.RateWait)
 	}
 	g, ok := choose(goals[failed+1:], now)
@@ -101,10 +103,18 @@ func (l *Lane) AfterFailure(h *Handler, a *Attempt, now time.Time) Plan {
 	return Plan{Head: g.start().ID, At: now, ProbeUntil: until}
 }
 
+// lastCheck returns the newest delivery up to an index that serves as a check.
+func (l *Lane) lastCheck(i int) *Delivery {
+	for !l.isChecked(i) {
+		i--
+	}
+	return &l.Deliveries[i]
+}
+
 // choose returns the goal to send now: one that was never tried, or else the one that was tried longest ago.
 func choose(goals []goal, now time.Time) (chosen goal, ok bool) {
 	for _, g := range goals {
-		if !g.at.After(now) && (!ok || g.LastFailed.Before(chosen.LastFailed)) {
+		if !g.withheld && !g.at.After(now) && (!ok || g.LastFailed.Before(chosen.LastFailed)) {
 			chosen, ok = g, true
 		}
 	}
@@ -123,10 +133,12 @@ func (l *Lane) Plan(h *Handler, now time.Time) Plan {
 		// A few bad messages may have opened the breaker. The attempt behind one of them can show that.
 		testsBreaker := !g.failed() && oldest.Failure == Unanswered
 		switch {
+		case g.withheld: // an acceptance in another lane doesn't cause a review
+			p.reviewBy(instant.Latest(g.at, now.Add(pause(Rejected, now.Sub(g.LastFailed)))))
 		case g.start() == oldest.Delivery && !testsBreaker:
 			p.At = instant.Earliest(p.At, instant.Latest(g.at, now))
 		case g.at.After(now):
-			p.ReviewAt = instant.Earliest(cmp.Or(p.ReviewAt, g.at), g.at)
+			p.reviewBy(g.at)
 		case g.start() == oldest.Delivery:
 			return Plan{Head: oldest.ID, At: now, PastBreaker: true}
 		default: // the oldest has its pause
