@@ -1,9 +1,7 @@
 package providers
 
 import (
-	"cmp"
 	"encoding/binary"
-	"encoding/json"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -187,64 +185,6 @@ biz_key: {types: [paid], from: "{json:order}"}
 				t.Errorf("the key is %q in the scope %q, want %q in %q", items[0].BizKey, items[0].BizScope, tt.key, tt.scope)
 			}
 		})
-	}
-}
-
-// A sheet's keys are found in its sample, and its once-only types are types of the vendor.
-func TestKeysOfSamples(t *testing.T) {
-	t.Parallel()
-	catalog, err := Embedded()
-	if err != nil {
-		t.Fatal(err)
-	}
-	without := map[string]string{
-		"recurly xml": "the older format names no id at a place of its own",
-
-		"braintree original":    "a subscription is paid again and again",
-		"braintree by-resource": "a subscription is paid again and again",
-		"braintree by-payment":  "a subscription is paid again and again",
-	}
-	for name := range catalog.sheets {
-		p, _ := catalog.Provider(name)
-		for _, variant := range p.Variants {
-			if without[name+" "+variant.Name] != "" || variant.OrderingKey == "" && variant.BizKey == "" {
-				continue
-			}
-			source, err := catalog.Mock(name, variant.Name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			settings := map[string]any{}
-			if source.Settings != nil {
-				if err := json.Unmarshal(source.Settings, &settings); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if variant.BizKey != "" {
-				settings["biz_key"] = map[string]any{"types": strings.Fields(cmp.Or(strings.Join(variant.BizKeyTypes, " "), "*"))}
-			}
-			if source.Settings, err = json.Marshal(settings); err != nil {
-				t.Fatal(err)
-			}
-			v, err := catalog.Configure(source)
-			if err != nil {
-				t.Fatalf("%s %s: %v", name, variant.Name, err)
-			}
-			r, err := v.Sign(Draft{Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: time.Now()})
-			if err != nil {
-				t.Fatal(err)
-			}
-			items, err := v.Verify(r)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if variant.OrderingKey != "" && items[0].OrderingKey == "" {
-				t.Errorf("%s %s: the sample has no ordering key", name, variant.Name)
-			}
-			if variant.BizKey != "" && items[0].BizKey == "" {
-				t.Errorf("%s %s: the sample, a %s, has no business key", name, variant.Name, items[0].MessageType)
-			}
-		}
 	}
 }
 

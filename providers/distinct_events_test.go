@@ -5,13 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
 // signedItem returns the message that a source with business keys for all types reads from a body.
 func signedItem(t *testing.T, provider, variant, body string, headers map[string]string) providers.Item {
 	t.Helper()
-	source, err := embedded(t).Mock(provider, variant)
+	source, err := mocksource.Shared(embedded(t), provider, variant)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -40,7 +41,7 @@ func TestSampleFitsItsType(t *testing.T) {
 		{"paypal", "PAYMENT.CAPTURE.REFUNDED", "resource_type", "refund"},
 		{"paypal", "PAYMENT.CAPTURE.COMPLETED", "resource_type", "capture"},
 	} {
-		source, err := catalog.Mock(test.provider, "")
+		source, err := mocksource.Shared(catalog, test.provider, "")
 		if err != nil {
 			t.Fatal(err)
 		}

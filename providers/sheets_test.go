@@ -1,6 +1,7 @@
 package providers_test
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding"
 	"encoding/binary"
@@ -9,6 +10,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/testing/mocksource"
@@ -82,7 +84,7 @@ func TestStrangers(t *testing.T) {
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			source, err := embedded(t).Mock(tt.provider, tt.variant)
+			source, err := mocksource.Shared(embedded(t), tt.provider, tt.variant)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -330,6 +332,61 @@ func TestTwitchRevocation(t *testing.T) {
 	}
 }
 
+// A sheet's keys are found in its sample, and its once-only types are types of the vendor.
+func TestKeysOfSamples(t *testing.T) {
+	t.Parallel()
+	catalog := embedded(t)
+	without := map[string]string{
+		"recurly xml": "the older format names no id at a place of its own",
+
+		"braintree original":    "a subscription is paid again and again",
+		"braintree by-resource": "a subscription is paid again and again",
+		"braintree by-payment":  "a subscription is paid again and again",
+	}
+	for _, name := range catalog.Names() {
+		p, _ := catalog.Provider(name)
+		for _, variant := range p.Variants {
+			if without[name+" "+variant.Name] != "" || variant.OrderingKey == "" && variant.BizKey == "" {
+				continue
+			}
+			source, err := mocksource.Shared(catalog, name, variant.Name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			settings := map[string]any{}
+			if source.Settings != nil {
+				if err := json.Unmarshal(source.Settings, &settings); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if variant.BizKey != "" {
+				settings["biz_key"] = map[string]any{"types": strings.Fields(cmp.Or(strings.Join(variant.BizKeyTypes, " "), "*"))}
+			}
+			if source.Settings, err = json.Marshal(settings); err != nil {
+				t.Fatal(err)
+			}
+			v, err := catalog.Configure(source)
+			if err != nil {
+				t.Fatalf("%s %s: %v", name, variant.Name, err)
+			}
+			r, err := v.Sign(providers.Draft{Path: "/in/x", URL: "https://hooks.example.com/in/x", Now: time.Now()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			items, err := v.Verify(r)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if variant.OrderingKey != "" && items[0].OrderingKey == "" {
+				t.Errorf("%s %s: the sample has no ordering key", name, variant.Name)
+			}
+			if variant.BizKey != "" && items[0].BizKey == "" {
+				t.Errorf("%s %s: the sample, a %s, has no business key", name, variant.Name, items[0].MessageType)
+			}
+		}
+	}
+}
+
 // The keys of notifications that name their object in an unusual place.
 func TestKeysOfOtherShapes(t *testing.T) {
 	for _, tt := range []struct{ provider, body, orderingKey, bizKey string }{
@@ -348,7 +405,7 @@ func TestKeysOfOtherShapes(t *testing.T) {
 			"sub_1", "pay_1",
 		},
 	} {
-		source, err := embedded(t).Mock(tt.provider, "")
+		source, err := mocksource.Shared(embedded(t), tt.provider, "")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -855,7 +856,7 @@ func TestSheetIDs(t *testing.T) {
 		{"quickbooks", "", `[{"id":"a"},{"id":"b"}]`, `[{"id":"a"},{"id":"c"}]`, false},
 		{"mollie", "classic", `id=tr_1234`, `id=tr_1234`, false},
 	} {
-		source, err := catalog.Mock(tt.provider, tt.variant)
+		source, err := mocksource.Shared(catalog, tt.provider, tt.variant)
 		if err != nil {
 			t.Fatal(err)
 		}

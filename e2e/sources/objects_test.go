@@ -13,6 +13,7 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -40,7 +41,7 @@ func TestLatestOnlyWithEachSheet(t *testing.T) {
 		for k, variant := range slices.Compact(variants) {
 			t.Run(c.Provider+" "+variant+" "+c.Type, func(t *testing.T) {
 				t.Parallel()
-				source, err := catalog.Mock(c.Provider, variant)
+				source, err := mocksource.Shared(catalog, c.Provider, variant)
 				if err != nil {
 					t.Fatal(err)
 				}
