@@ -148,9 +148,14 @@ func TestDesignNamesExist(t *testing.T) {
 // TestManualNamesCommands: each command that the manual mentions exists, with its flags.
 func TestManualNamesCommands(t *testing.T) {
 	t.Parallel()
+	seen := make(map[string]bool)
 	for _, page := range manual(t) {
 		for _, command := range inCode.FindAllStringSubmatch(string(readFile(t, "../"+page)), -1) {
 			line, _, _ := strings.Cut(command[1], "[") // optional arguments
+			if seen[line] {
+				continue
+			}
+			seen[line] = true
 			words := quotedWord.FindAllString(line, -1)
 			for i, word := range words {
 				words[i], _, _ = strings.Cut(strings.Trim(word, "'"), `\|`) // the first of several

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -180,6 +181,27 @@ func TestDevPrintsNextSteps(t *testing.T) {
 		t.Error("PostgreSQL still runs")
 	}
 	runDevOnce(t, dir)
+}
+
+func TestDevHidesThePassword(t *testing.T) {
+	t.Parallel()
+	at, err := url.Parse(rig.NewWorld(t).URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	password, needed := at.User.Password()
+	if !needed {
+		password = "s3cret"
+		at.User = url.UserPassword(at.User.Username(), password)
+	}
+	_, lines := devProcess(t, t.TempDir(), "--database-url", at.String())
+	var printed strings.Builder
+	for !strings.Contains(printed.String(), "Press Ctrl-C") && lines.Scan() {
+		printed.WriteString(lines.Text() + "\n")
+	}
+	if out := printed.String(); strings.Contains(out, password) || !strings.Contains(out, `"$INBOXD_DATABASE_URL"`) {
+		t.Errorf("dev prints:\n%s", out)
+	}
 }
 
 // TestDevLeavesOthersAlone: dev doesn't change an existing installation without --existing. Its token is revoked when

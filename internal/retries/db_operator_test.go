@@ -136,7 +136,9 @@ func TestEachActionInEachState(t *testing.T) {
 			inFlight []inbox.Claim
 			done     []string
 		)
-		a.outage = 500
+		if a.outage = 500; round%2 == 1 {
+			a.failSeveral()
+		}
 		for range 30 {
 			inFlight = a.randomStep(random, inFlight)
 			shown := slices.DeleteFunc(a.shown(), func(d shownDelivery) bool {
@@ -172,6 +174,16 @@ func (a *passingApp) shown() []shownDelivery {
 		a.t.Fatal(err)
 	}
 	return shown
+}
+
+// failSeveral gives the lane three failed deliveries. Random steps rarely get that far.
+func (a *passingApp) failSeveral() {
+	for range 3 {
+		a.store(fmt.Sprint("a", len(a.names)))
+	}
+	a.review()
+	a.Exec(a.t, ageRows, time.Minute)
+	a.review()
 }
 
 // randomStep takes one step of a provider, a processor or the leader, and returns the claims that are in flight then.
