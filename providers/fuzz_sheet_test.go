@@ -27,6 +27,7 @@ func FuzzSheet(f *testing.F) {
 	f.Add([]byte("name: a\nabout: b\nsettings: [signature, signed]\nsignature: {scheme: hmac}\n"),
 		`{"signature": {"in": "query:a", "key": "hex"}}`, []byte("a=b&c"))
 
+	reuseRSAKeys(f)
 	f.Fuzz(func(t *testing.T, text []byte, settings string, body []byte) {
 		t.Parallel()
 		line, _, _ := strings.Cut(string(text), "\n")
@@ -60,6 +61,17 @@ func FuzzSheet(f *testing.F) {
 			}
 		}
 	})
+}
+
+// reuseRSAKeys lets Mock generate one key for each scheme, because that takes longer than the rest of an input. No other
+// test runs beside a fuzz test.
+func reuseRSAKeys(f *testing.F) {
+	for _, scheme := range []string{"rsa", "wechatpay", "jwt-rs256", "paypal", "sns"} {
+		generate := mockSecrets[scheme]
+		secrets := generate("")
+		mockSecrets[scheme] = func(string) []string { return secrets }
+		f.Cleanup(func() { mockSecrets[scheme] = generate })
+	}
 }
 
 func refuses(t *testing.T, v *Verifier, forged *Request) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/keys"
 )
@@ -171,7 +172,7 @@ func TestMock(t *testing.T) {
 				continue // needs settings
 			}
 			t.Run(name+" "+variant, func(t *testing.T) {
-				source, err := catalog.Mock(name, variant)
+				source, err := mocksource.Shared(catalog, name, variant)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -1,4 +1,4 @@
-package registry
+package usage_test
 
 import (
 	"reflect"
@@ -8,11 +8,19 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/cli/usage"
 )
 
 // TestSettingsAreEverywhere: what can be set on a source or handler is in the API's requests and answers, and a flag.
 func TestSettingsAreEverywhere(t *testing.T) {
 	t.Parallel()
+	commands := make(map[string]reflect.Type)
+	for _, command := range usage.Leaves(parserFor(t).Model.Node) {
+		commands[cli.CommandLineOf(command)] = command.Target.Type()
+	}
+	sourceFlags, _ := commands["inboxd sources create"].FieldByName("sourceFlags")
+	handlerFlags, _ := commands["inboxd handlers create"].FieldByName("handlerFlags")
 	for _, kind := range []struct {
 		settings []inbox.Setting
 		api      []reflect.Type
@@ -24,7 +32,7 @@ func TestSettingsAreEverywhere(t *testing.T) {
 			[]reflect.Type{
 				reflect.TypeFor[client.NewSource](), reflect.TypeFor[client.SourceChange](), reflect.TypeFor[client.Source](),
 			},
-			reflect.TypeFor[sourceFlags](),
+			sourceFlags.Type,
 			[]string{"provider", "settings"},
 		},
 		{
@@ -33,7 +41,7 @@ func TestSettingsAreEverywhere(t *testing.T) {
 				reflect.TypeFor[client.NewHandler](), reflect.TypeFor[client.HandlerChange](),
 				reflect.TypeFor[client.HandlerView](),
 			},
-			reflect.TypeFor[handlerFlags](),
+			handlerFlags.Type,
 			[]string{"url", "sources", "paused"},
 		},
 	} {
