@@ -63,8 +63,8 @@ func FuzzSheet(f *testing.F) {
 	})
 }
 
-// reuseRSAKeys lets Mock generate one key for each scheme, because that takes longer than the rest of an input. No other
-// test runs beside a fuzz test.
+// reuseRSAKeys lets Mock generate one key for each scheme, because that takes longer than the rest of an input.
+// No other test runs beside a fuzz test.
 func reuseRSAKeys(f *testing.F) {
 	for _, scheme := range []string{"rsa", "wechatpay", "jwt-rs256", "paypal", "sns"} {
 		generate := mockSecrets[scheme]
