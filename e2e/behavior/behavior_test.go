@@ -2,7 +2,7 @@
 
 // Package behavior runs one script against two versions of inboxd, and compares what programs see of them.
 //
-//	go test -tags behavior ./e2e/behavior -old 134d93952660
+//	go test -tags behavior ./e2e/behavior -old 4483eecccc8a
 package behavior
 
 import (
@@ -18,6 +18,7 @@ import (
 var (
 	oldVersion = flag.String("old", "", "the release: a commit, or the absolute path of a build of testdata/embedding")
 	newVersion = flag.String("new", "", "the version to check, in the same form; by default the working tree")
+	unpacked   = flag.String("unpacked", "", "a folder with disposable copies of commits, each named after its commit")
 )
 
 // TestBehavior compares the old version with a new installation, and with one that the old version has set up.
@@ -100,9 +101,16 @@ func build(t *testing.T, version string) string {
 		t.Fatal(err)
 	}
 	if version != "" {
-		tree = t.TempDir()
-		do("../..", "git", "archive", "--output", program+".tar", version)
-		do(tree, "tar", "--extract", "--exclude", source, "--file", program+".tar")
+		// Go's cache knows a package by its folder, so a new copy is compiled again.
+		tree = filepath.Join(*unpacked, version)
+		if _, err := os.Stat(tree); *unpacked == "" || err != nil {
+			tree = t.TempDir()
+			do("../..", "git", "archive", "--output", program+".tar", version)
+			do(tree, "tar", "--extract", "--file", program+".tar")
+		}
+		if err := os.RemoveAll(filepath.Join(tree, source)); err != nil {
+			t.Fatal(err)
+		}
 		if err := os.CopyFS(filepath.Join(tree, source), os.DirFS("testdata/embedding")); err != nil {
 			t.Fatal(err)
 		}

@@ -30,6 +30,7 @@ const (
 	release040 = "a4c716102eefc302063b545bc4e25f5e317d7be4"
 	release041 = "4f9ccf96d2d8f5aa652c6619537329e14af0c0cb"
 	release042 = "134d939526600f15978d947b9bf0e425e9875664"
+	release043 = "4483eecccc8a510ffde09a6ff0624cc9120e810b"
 
 	providerSecret = "whsec_Yx3kQ9mVb7Lr2TnW8cZd5HfJ"
 )
@@ -178,7 +179,8 @@ func (s *shops) wantAllInOrder() {
 func TestRollingUpgrade(t *testing.T) {
 	current := build(t, *newVersion)
 	sourcesToPause := map[string][]string{release030: {"shops"}, release040: {"rates", "stripe"}}
-	for _, release := range long.Or([]string{release042}, []string{release030, release040, release041, release042}) {
+	releases := []string{release030, release040, release041, release042, release043}
+	for _, release := range long.Or(releases[len(releases)-1:], releases) {
 		program, affected := build(t, release), sourcesToPause[release]
 		wantNamed := func(t *testing.T, output string) {
 			var named []string
