@@ -13,12 +13,12 @@ import (
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
-// claimReady claims the oldest ready deliveries of each handler that has free slots, starting at the handler's lower
+// ClaimReady claims the oldest ready deliveries of each handler that has free slots, starting at the handler's lower
 // bound. Without the bound, the scan would start among the dead index entries of all earlier deliveries. SKIP LOCKED
 // lets processors claim concurrently. LIMIT inside LATERAL locks exactly the rows that are returned. The statement
 // returns a row with now() even if nothing is ready. It reads the installation's name, because the instance's snapshot
 // may be older than the name and the first message.
-const claimReady = `
+const ClaimReady = `
 WITH ready AS (
     SELECT d.id, d.handler_id, h.lease
     FROM unnest(@handlers::bigint[], @free::integer[], @bounds::timestamptz[], @leases::interval[])
@@ -100,7 +100,7 @@ func (s *Store) Claim(
 		for i := range byTenant {
 			byTenant[i].queue(batch, owner, uuidOf(token)).Query(read)
 		}
-		batch.Queue(claimReady, pgx.StrictNamedArgs{
+		batch.Queue(ClaimReady, pgx.StrictNamedArgs{
 			"handlers": handlers, "free": free, "bounds": bounds, "leases": leases, "token": uuidOf(token), "owner": owner,
 		}).Query(read)
 	})

@@ -65,8 +65,8 @@ WHERE ready OR n = @step LIMIT @free`
 	// lockTenants serializes a handler's claims, so that instances don't spend the same tokens.
 	lockTenants = `SELECT pg_advisory_xact_lock(hashtextextended('inboxd.tenants', @handler))`
 
-	// claimOfTenants shares the free slots equally among the first tenants that have tokens.
-	claimOfTenants = `
+	// ClaimOfTenants shares the free slots equally among the first tenants that have tokens.
+	ClaimOfTenants = `
 WITH chosen AS MATERIALIZED (
     SELECT t.tenant, t.turn, b.*
     FROM unnest(@tenants::text[]) WITH ORDINALITY AS t (tenant, turn)` + bucket + `
@@ -209,5 +209,5 @@ func (c *tenantClaim) queue(batch *pgx.Batch, owner string, token any) *pgx.Queu
 	batch.Queue(lockTenants, pgx.StrictNamedArgs{"handler": c.HandlerID})
 	args := bucketArgs(&c.Want)
 	args["tenants"], args["lease"], args["owner"], args["token"] = c.tenants, c.Lease, owner, token
-	return batch.Queue(claimOfTenants, args)
+	return batch.Queue(ClaimOfTenants, args)
 }

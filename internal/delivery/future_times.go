@@ -40,13 +40,13 @@ WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])`
 SELECT EXISTS (SELECT FROM outcome WHERE finished_at > now() + ` + pg.ClockSlack + `)
     OR EXISTS (SELECT FROM attempt WHERE finished_at > now() + ` + pg.ClockSlack + `)`
 
-	// resetFuturePending makes PENDING deliveries with a future time due now, unless they wait for their delay or for
+	// ResetFuturePending makes PENDING deliveries with a future time due now, unless they wait for their delay or for
 	// an older state.
 	//
 	// The index doesn't separate them from FAILED deliveries, and a handler that is down has many of those in the
 	// future. So it reads only a few rows per handler. resetAllFuturePending reads more, and runs only if the clock was
 	// ahead. The limits are constants, because PostgreSQL would otherwise plan for all rows.
-	resetFuturePending    = pendingAhead + `100` + makeDue
+	ResetFuturePending    = pendingAhead + `100` + makeDue
 	resetAllFuturePending = pendingAhead + `10000` + makeDue
 
 	pendingAhead = `
@@ -105,7 +105,7 @@ func (s *Store) resetFutureTimes(ctx context.Context) error {
 			"longest": longestLease, "margin": (&inbox.Handler{}).Lease(), "page": resetPage,
 		})
 		batch.Queue(anyFutureResult).QueryRow(func(row pgx.Row) error { return row.Scan(&ahead) })
-		batch.Queue(resetFuturePending).Exec(func(tag pgconn.CommandTag) error {
+		batch.Queue(ResetFuturePending).Exec(func(tag pgconn.CommandTag) error {
 			ahead = ahead || tag.RowsAffected() > 0
 			return nil
 		})

@@ -44,11 +44,11 @@ type endedAttempt struct {
 	wasPassed bool
 }
 
-// endedAttempts are the attempts of a batch of results that concern the rules.
-type endedAttempts []*endedAttempt
+// EndedAttempts are the attempts of a batch of results that concern the rules.
+type EndedAttempts []*endedAttempt
 
-// readAttempts must run in the transaction that records the results, before it writes them.
-func readAttempts(ctx context.Context, tx pgx.Tx, results []inbox.Result) (all endedAttempts, err error) {
+// ReadAttempts must run in the transaction that records the results, before it writes them.
+func ReadAttempts(ctx context.Context, tx pgx.Tx, results []inbox.Result) (all EndedAttempts, err error) {
 	if len(results) == 0 {
 		return nil, nil
 	}
@@ -74,13 +74,13 @@ func readAttempts(ctx context.Context, tx pgx.Tx, results []inbox.Result) (all e
 }
 
 // among drops the attempts whose results were stale.
-func (all endedAttempts) among(recorded Statuses) endedAttempts {
+func (all EndedAttempts) among(recorded Statuses) EndedAttempts {
 	return slices.DeleteFunc(all, func(e *endedAttempt) bool { return recorded[e.result.DeliveryID] == "" })
 }
 
-// applyRules stores recoveries, and plans the next step of each lane. The results must be written, and their lanes
+// ApplyRules stores recoveries, and plans the next step of each lane. The results must be written, and their lanes
 // locked and advanced.
-func (all endedAttempts) applyRules(ctx context.Context, tx pgx.Tx) error {
+func (all EndedAttempts) ApplyRules(ctx context.Context, tx pgx.Tx) error {
 	if len(all) == 0 {
 		return nil
 	}
@@ -126,7 +126,7 @@ func (c *decisions) afterAttempt(l *storedLane, h *retries.Handler, now time.Tim
 }
 
 // acceptedLate returns the deliveries that the handler has accepted after later ones had passed them.
-func (all endedAttempts) acceptedLate() (late []inbox.Claim) {
+func (all EndedAttempts) acceptedLate() (late []inbox.Claim) {
 	for _, e := range all {
 		if e.wasPassed && e.result.Verdict == inbox.VerdictDone {
 			late = append(late, e.result.Claim)
@@ -137,7 +137,7 @@ func (all endedAttempts) acceptedLate() (late []inbox.Claim) {
 
 // wakeOthers spreads recoveries, after the commit. It ignores errors: the leader's samples do the same work, only
 // later, and report them.
-func (all endedAttempts) wakeOthers(ctx context.Context, pool pg.Pool) {
+func (all EndedAttempts) wakeOthers(ctx context.Context, pool pg.Pool) {
 	recovered := make(map[int64]int) // by handler
 	for _, e := range all {
 		if e.result.Verdict == inbox.VerdictDone && e.WakesOthers() {

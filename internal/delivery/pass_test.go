@@ -362,7 +362,10 @@ WHERE relname LIKE 'delivery%'`
 			return n
 		}
 		before := read()
-		err = delivery.ApplyRules(t.Context(), tx, storetest.Failed(c))
+		attempts, err := delivery.ReadAttempts(t.Context(), tx, []inbox.Result{storetest.Failed(c)})
+		if err == nil {
+			err = attempts.ApplyRules(t.Context(), tx)
+		}
 		if n := read() - before; err != nil || n == 0 || n > 100 {
 			t.Errorf("with %s, a decision reads %d rows and returns %v, want at most 100", plans, n, err)
 		}

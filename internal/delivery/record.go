@@ -15,14 +15,14 @@ type recording struct {
 	results []inbox.Result
 
 	statuses Statuses      // a stale result has none
-	attempts endedAttempts // those that the rules of pass_rejected have seen
+	attempts EndedAttempts // those that the rules of pass_rejected have seen
 	steps    *laneSteps    // nil unless the results may claim the next deliveries of their lanes
 }
 
 // record stores results, and all that follows from them. A step without work runs no statement.
 func (s *Store) record(ctx context.Context, tx pgx.Tx, rec *recording) (err error) {
 	// Read what the results will overwrite.
-	if rec.attempts, err = readAttempts(ctx, tx, filter(rec.results, s.concernsRules)); err != nil {
+	if rec.attempts, err = ReadAttempts(ctx, tx, filter(rec.results, s.concernsRules)); err != nil {
 		return err
 	}
 	states, err := s.readStateResults(ctx, tx, rec.results)
@@ -49,7 +49,7 @@ func (s *Store) record(ctx context.Context, tx pgx.Tx, rec *recording) (err erro
 
 	// With pass_rejected, apply the rules. They come after the advance, because they may replace the new head.
 	rec.attempts = rec.attempts.among(rec.statuses)
-	if err := rec.attempts.applyRules(ctx, tx); err != nil {
+	if err := rec.attempts.ApplyRules(ctx, tx); err != nil {
 		return err
 	}
 
