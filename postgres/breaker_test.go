@@ -105,7 +105,7 @@ func TestHasten(t *testing.T) {
 	results := make([]inbox.Result, rows)
 	for i, c := range f.MustClaim(t, rows) {
 		if i == 2 {
-			c = f.setRetries(t, c, 2)
+			c = f.SetRetries(t, c, 2)
 		}
 		results[i] = storetest.Failed(c)
 		results[i].Delay = time.Hour + time.Duration(i)*time.Second

@@ -143,7 +143,8 @@ func TestStatesPage(t *testing.T) {
 		}
 	}
 	check(regexp.MustCompile(`transitions?(,? (and )?"[a-z ]+")+`), sqlFiles(t)...)
-	check(regexp.MustCompile(`[\t{]"[a-z ]+:`), "states_test.go", "lane_test.go", "delivery_actions_test.go")
+	const tests = "../internal/delivery/"
+	check(regexp.MustCompile(`[\t{]"[a-z ]+:`), tests+"states_test.go", tests+"lane_test.go", tests+"operator_test.go")
 }
 
 var quotedName = regexp.MustCompile(`"([a-z ]+)[":]`)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 
 // rowsOfAnInsert has all columns, so that it also compares future ones. It omits the digits of times and tokens.
@@ -27,7 +28,7 @@ func TestSingleMessageIsStoredAsInABatch(t *testing.T) {
 			f.Ordered("claimed", "a"), f.Ordered("waits", "a"), f.Ordered("pending", "b"), f.Ordered("full", "c"),
 			f.Ordered("claimed", "only a duplicate"), f.Ordered("waits", "a"),
 		}
-		claimOnInsert(all)
+		storetest.ClaimOnInsert(all)
 		all[2].Routes[0].Hold = nil
 		full := &all[3]
 		full.Tenant, full.BizScope, full.EventTime, full.BodyHash = "shop", "scope", time.Now(), [16]byte{1, 15: 2}

@@ -61,7 +61,7 @@ func TestParkedIsAnnounced(t *testing.T) {
 
 	// A claim that expires on its last attempt also causes a notice.
 	f.MustInsert(t, f.NewMessage("two"))
-	claim := f.setRetries(t, claimAll(f.HandlerID)[0], 2)
+	claim := f.SetRetries(t, claimAll(f.HandlerID)[0], 2)
 	f.Expire(t, claim)
 	if _, err := f.Reclaim(t.Context(), storetest.Owner, 10, func(int64, int) time.Duration { return 0 }); err != nil {
 		t.Fatal(err)

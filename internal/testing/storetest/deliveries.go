@@ -140,3 +140,37 @@ func (f *Fixture) FillHistory(t *testing.T) (other int64) {
 	}
 	return other
 }
+
+// SetRetries sets the number of retries that the delivery has used.
+func (f *Fixture) SetRetries(t *testing.T, c inbox.Claim, n int) inbox.Claim {
+	t.Helper()
+	f.Exec(t, `UPDATE delivery SET retry_count = $1 WHERE id = $2 AND handler_id = $3`, n, c.Message, c.Handler)
+	for i := range n {
+		f.Exec(t,
+			`INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, `+
+				`retry_count, class)
+VALUES ($1, $2, $3, now() - interval '1 minute', 0, gen_random_uuid(), 0, $4, 'status')`, c.Message, c.Handler,
+			c.SourceID, i)
+	}
+	c.RetryCount = n
+	return c
+}
+
+// ClaimOnInsert asks the insert to claim the messages' deliveries. It returns a function that lists the claims made.
+func ClaimOnInsert(batch []inbox.Message) func([]inbox.Stored) []inbox.Claim {
+	hold := &inbox.Hold{Owner: Owner, Token: NewToken(), Lease: Lease}
+	for i := range batch {
+		batch[i].Routes[0].Hold = hold
+	}
+	return func(stored []inbox.Stored) (claims []inbox.Claim) {
+		for i, m := range batch {
+			if r := m.Routes[0]; r.ClaimSeq > 0 {
+				claims = append(claims, inbox.Claim{
+					DeliveryID: inbox.DeliveryID{Message: stored[i].ID, Handler: r.HandlerID}, SourceID: m.SourceID,
+					Token: hold.Token, ClaimSeq: r.ClaimSeq, MaxRetryCount: r.MaxRetryCount, OrderingKey: m.OrderingKey,
+				})
+			}
+		}
+		return claims
+	}
+}

@@ -1,4 +1,4 @@
-package postgres_test
+package delivery_test
 
 import (
 	"flag"
@@ -21,7 +21,7 @@ import (
 //
 // By default the sequences are always the same. To try new ones:
 //
-//	go test ./postgres -run TestModel -rapid.seed 0 -rapid.checks 2000
+//	go test ./internal/delivery -run TestModel -rapid.seed 0 -rapid.checks 2000
 func TestModel(t *testing.T) {
 	given := make(map[string]bool)
 	flag.Visit(func(f *flag.Flag) { given[f.Name] = true })

@@ -1,4 +1,4 @@
-package postgres_test
+package delivery_test
 
 import (
 	"fmt"
@@ -10,25 +10,6 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
-
-// claimOnInsert asks the insert to claim the messages' deliveries. It returns a function that lists the claims made.
-func claimOnInsert(batch []inbox.Message) func([]inbox.Stored) []inbox.Claim {
-	hold := &inbox.Hold{Owner: storetest.Owner, Token: storetest.NewToken(), Lease: storetest.Lease}
-	for i := range batch {
-		batch[i].Routes[0].Hold = hold
-	}
-	return func(stored []inbox.Stored) (claims []inbox.Claim) {
-		for i, m := range batch {
-			if r := m.Routes[0]; r.ClaimSeq > 0 {
-				claims = append(claims, inbox.Claim{
-					DeliveryID: inbox.DeliveryID{Message: stored[i].ID, Handler: r.HandlerID}, SourceID: m.SourceID,
-					Token: hold.Token, ClaimSeq: r.ClaimSeq, MaxRetryCount: r.MaxRetryCount, OrderingKey: m.OrderingKey,
-				})
-			}
-		}
-		return claims
-	}
-}
 
 // TestInsertStartsLane: the insert claims an ordered delivery only if nothing with its key is ahead of it.
 func TestInsertStartsLane(t *testing.T) {
@@ -47,7 +28,7 @@ func TestInsertStartsLane(t *testing.T) {
 		f.Ordered("g", "finished"),
 		f.Ordered("h", "business key"), f.Ordered("i", "second business key"),
 	}
-	claimed := claimOnInsert(batch)
+	claimed := storetest.ClaimOnInsert(batch)
 	batch[6].Routes[0].Hold = nil
 	batch[9].BizKey, batch[10].BizKey = "order 1", "order 1"
 	batch[2].Routes[0].ClaimSeq = 7 // from a try that was rolled back
@@ -117,7 +98,7 @@ func TestInsertStartsLanesConcurrently(t *testing.T) {
 				for i := range batch {
 					batch[i] = f.Ordered(fmt.Sprint(w, n, i), fmt.Sprint("key ", rand.IntN(keys)))
 				}
-				claimed := claimOnInsert(batch)
+				claimed := storetest.ClaimOnInsert(batch)
 				stored, err := f.Insert(t.Context(), f.Version, batch)
 				if err != nil {
 					t.Errorf("Insert = %v", err)

@@ -1,4 +1,4 @@
-package postgres_test
+package delivery_test
 
 import (
 	"errors"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
+	"github.com/inboxd/inboxd/postgres"
 )
 
 // modelLease is longer than a sequence takes, so only the step expire ends a lease.
@@ -340,8 +341,9 @@ func (r *modelRun) expire(t *rapid.T) {
 		return
 	}
 	r.log("reclaim")
-	r.db.ForgetExpiryScans()
-	reclaimed, err := r.db.Reclaim(t.Context(), storetest.Owner, 1000, func(int64, int) time.Duration { return 0 })
+	// A new DB remembers no earlier scan, so it looks at all leases, however long ago they expired.
+	leader := r.db.Share(8, postgres.WithSnapshots(r.snapshots))
+	reclaimed, err := leader.Reclaim(t.Context(), storetest.Owner, 1000, func(int64, int) time.Duration { return 0 })
 	r.must(t, err)
 	if want := r.reclaim(); len(reclaimed) != want {
 		failModel(t, "Reclaim ended %d claims, want %d", len(reclaimed), want)

@@ -1,4 +1,4 @@
-package postgres_test
+package delivery_test
 
 import (
 	"errors"
@@ -109,7 +109,7 @@ func TestLanes(t *testing.T) {
 			f.MustRecord(t, storetest.Permanent(c))
 		}, "MANUAL_REQUIRED PENDING WAITING"},
 		{"park: no retry left at skip", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.MustRecord(t, storetest.Failed(f.setRetries(t, c, 2)))
+			f.MustRecord(t, storetest.Failed(f.SetRetries(t, c, 2)))
 		}, "MANUAL_REQUIRED PENDING WAITING"},
 		{"release: released", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.MustRecord(t, storetest.Release(c))
@@ -119,12 +119,12 @@ func TestLanes(t *testing.T) {
 			f.MustReclaim(t)
 		}, "FAILED WAITING WAITING"},
 		{"reclaim and park: no retry left at block", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.setRetries(t, c, 2)
+			f.SetRetries(t, c, 2)
 			f.Expire(t, c)
 			f.MustReclaim(t)
 		}, "MANUAL_REQUIRED WAITING WAITING"},
 		{"reclaim and park: no retry left at skip", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.setRetries(t, c, 2)
+			f.SetRetries(t, c, 2)
 			f.Expire(t, c)
 			f.MustReclaim(t)
 		}, "MANUAL_REQUIRED PENDING WAITING"},

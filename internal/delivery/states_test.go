@@ -1,32 +1,15 @@
-package postgres_test
+package delivery_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
-
-// setRetries sets the number of retries that the delivery has used.
-func (f *fixture) setRetries(t *testing.T, c inbox.Claim, n int) inbox.Claim {
-	t.Helper()
-	f.Exec(t, `UPDATE delivery SET retry_count = $1 WHERE id = $2 AND handler_id = $3`, n, c.Message, c.Handler)
-	for i := range n {
-		f.Exec(t,
-			`INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, `+
-				`retry_count, class)
-VALUES ($1, $2, $3, now() - interval '1 minute', 0, gen_random_uuid(), 0, $4, 'status')`, c.Message, c.Handler,
-			c.SourceID, i)
-	}
-	c.RetryCount = n
-	return c
-}
 
 // TestTransitions walks the tables of docs/design/states.md: each event from each status
 // that it can meet, with its guards. Each row starts from a delivery that was just claimed.
@@ -67,17 +50,17 @@ func TestTransitions(t *testing.T) {
 			}
 		}, storetest.Row{Status: "FAILED", RetryCount: 1, Attempts: 1, Due: "1m0s", Class: "status"}},
 		{"fail: the last retry may still be used", func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.MustRecord(t, storetest.Failed(f.setRetries(t, c, 1)))
+			f.MustRecord(t, storetest.Failed(f.SetRetries(t, c, 1)))
 		}, storetest.Row{Status: "FAILED", RetryCount: 2, Attempts: 2, Due: "1m0s", Class: "status"}},
 		{"fail: a trial that fails costs no retry", func(t *testing.T, f *fixture, c inbox.Claim) {
-			trial := storetest.Failed(f.setRetries(t, c, 2))
+			trial := storetest.Failed(f.SetRetries(t, c, 2))
 			trial.Uncounted = true
 			if got := f.MustRecord(t, trial)[0]; got.Status != inbox.Failed {
 				t.Errorf("Record = %+v, want FAILED", got)
 			}
 		}, storetest.Row{Status: "FAILED", RetryCount: 2, Attempts: 3, Due: "1m0s", Class: "status"}},
 		{"park: a failure with none left", func(t *testing.T, f *fixture, c inbox.Claim) {
-			if got := f.MustRecord(t, storetest.Failed(f.setRetries(t, c, 2)))[0]; got.Status != inbox.ManualRequired {
+			if got := f.MustRecord(t, storetest.Failed(f.SetRetries(t, c, 2)))[0]; got.Status != inbox.ManualRequired {
 				t.Errorf("Record = %+v, want MANUAL_REQUIRED", got)
 			}
 		}, storetest.Row{Status: "MANUAL_REQUIRED", RetryCount: 2, Attempts: 3, Due: "never", Class: "status"}},
@@ -94,7 +77,7 @@ func TestTransitions(t *testing.T) {
 			f.MustRecord(t, storetest.Release(c))
 		}, storetest.Row{Status: "PENDING", Due: "now"}},
 		{"release: released before a retry", func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.MustRecord(t, storetest.Release(f.setRetries(t, c, 1)))
+			f.MustRecord(t, storetest.Release(f.SetRetries(t, c, 1)))
 		}, storetest.Row{Status: "FAILED", RetryCount: 1, Attempts: 1, Due: "now", Class: "status"}},
 		{"reclaim: reclaimed with retries left", func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.Expire(t, c)
@@ -108,7 +91,7 @@ func TestTransitions(t *testing.T) {
 			}
 		}, storetest.Row{Status: "PROCESSING", Due: "now"}},
 		{"reclaim and park: reclaimed with none left", func(t *testing.T, f *fixture, c inbox.Claim) {
-			f.setRetries(t, c, 2)
+			f.SetRetries(t, c, 2)
 			f.Expire(t, c)
 			f.MustReclaim(t)
 		}, storetest.Row{Status: "MANUAL_REQUIRED", RetryCount: 2, Attempts: 3, Due: "never", Class: "lease_expired"}},
@@ -252,107 +235,6 @@ func TestIngestTransitions(t *testing.T) {
 	f.CheckClean(t)
 }
 
-func TestInsertBatches(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
-	f.MustInsert(t, f.NewMessage("old"))
-
-	// Duplicates inside the batch and against old rows.
-	stored := f.MustInsert(t, f.NewMessage("new"), f.NewMessage("old"), f.NewMessage("new"), f.NewMessage("newer"))
-	var got []bool
-	for _, s := range stored {
-		got = append(got, s.Duplicate)
-	}
-	if want := []bool{false, true, true, false}; fmt.Sprint(got) != fmt.Sprint(want) {
-		t.Errorf("duplicates = %v, want %v", got, want)
-	}
-	if stored[2].ID != stored[0].ID {
-		t.Errorf("the duplicate inside the batch is of %d, want %d", stored[2].ID, stored[0].ID)
-	}
-
-	for name, spoil := range map[string]func(*inbox.Message){
-		"an id with NUL":           func(m *inbox.Message) { m.MessageID = "a\x00b" },
-		"an id that is not UTF-8":  func(m *inbox.Message) { m.MessageID = "a\xff" },
-		"an id that is too long":   func(m *inbox.Message) { m.MessageID = strings.Repeat("x", 513) },
-		"an empty id":              func(m *inbox.Message) { m.MessageID = "" },
-		"a type that is too long":  func(m *inbox.Message) { m.MessageType = strings.Repeat("x", 513) },
-		"an ordering key with NUL": func(m *inbox.Message) { m.OrderingKey = "\x00" },
-	} {
-		bad := f.NewMessage("spoilt")
-		spoil(&bad)
-		_, err := f.Insert(t.Context(), f.Version, []inbox.Message{f.NewMessage("good " + name), bad})
-		if !errors.Is(err, inbox.ErrRefused) {
-			t.Errorf("%s: Insert = %v, want ErrRefused", name, err)
-		}
-		if err != nil && strings.Contains(err.Error(), "spoilt") {
-			t.Errorf("%s: the error repeats the row: %v", name, err)
-		}
-	}
-	if n := f.Value(t, `SELECT count(*) FROM inbox_message`); n != 3 {
-		t.Errorf("%d messages, want the 3 of the good batches", n)
-	}
-
-	// A stale version writes nothing and is never "duplicate".
-	f.AddHandler(t, "stock")
-	if _, err := f.Insert(t.Context(), f.Version, []inbox.Message{
-		f.NewMessage("old"), f.NewMessage("later"),
-	}); !errors.Is(err, inbox.ErrStaleSnapshot) {
-		t.Errorf("Insert = %v, want ErrStaleSnapshot", err)
-	}
-	if n := f.Value(t, `SELECT count(*) FROM inbox_key`); n != 3 {
-		t.Errorf("%d keys, want 3", n)
-	}
-	f.CheckClean(t)
-}
-
-// TestMissingPartitionIsMade: the partition of a new day is missing. Messages are still stored, and operators are
-// notified.
-func TestMissingPartitionIsMade(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
-	f.Subscribe(t, "partition.*")
-	const today = `SELECT (now() AT TIME ZONE 'UTC')::date - '2000-01-01'`
-	began := f.Value(t, today)
-	sameDay := func() bool { return f.Value(t, today) == began } // after midnight, one more day is missing
-	f.Exec(t,
-		`DO $$ DECLARE p regclass; BEGIN FOR p IN SELECT inhrelid FROM pg_inherits AS i `+
-			`JOIN pg_class AS c ON c.oid = i.inhparent
-WHERE c.relkind = 'p' LOOP EXECUTE 'DROP TABLE ' || p; END LOOP; END $$`)
-	var failures int
-	errs := make(chan error, 8)
-	for i := range cap(errs) {
-		go func() {
-			_, err := f.Insert(t.Context(), f.Version, []inbox.Message{f.NewMessage(fmt.Sprint("m", i))})
-			errs <- err
-		}()
-	}
-	for range cap(errs) {
-		if err := <-errs; err != nil {
-			failures++
-			t.Errorf("Insert = %v, want the day to be made", err)
-		}
-	}
-	if f.MissedPartitions() == 0 {
-		t.Errorf("MissedPartitions = 0, want it counted")
-	}
-	if told := f.Notices(t); len(told) == 0 || len(told) > 1 && sameDay() ||
-		told[0].Type != inbox.NoticePartitionMissing {
-		t.Errorf("told %+v, want that the day was missing", told)
-	}
-	claims := f.MustClaim(t, 8)
-	if len(claims) != 8-failures {
-		t.Fatalf("claimed %d, want %d", len(claims), 8-failures)
-	}
-	f.MustRecord(t, storetest.Done(claims[0]), storetest.Failed(claims[1]))
-	if made, err := f.MakePartitions(t.Context(), 14); err != nil || made != 3*14 && sameDay() {
-		t.Errorf("MakePartitions = %d, %v, want the 14 days ahead of three tables", made, err)
-	}
-	if made, err := f.MakePartitions(t.Context(), 14); err != nil || made != 0 && sameDay() {
-		t.Errorf("MakePartitions again = %d, %v, want none", made, err)
-	}
-	f.CheckClean(t)
-}
-
 func TestClaimsSideBySide(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
@@ -407,31 +289,6 @@ func TestClaimsSideBySide(t *testing.T) {
 		}
 	}
 	f.CheckClean(t)
-}
-
-func TestLeadChangesHands(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
-	lead := func(owner string) int64 {
-		t.Helper()
-		term, err := f.Lead(t.Context(), owner, time.Minute)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return term
-	}
-	if a, b := lead("a"), lead("b"); a != 1 || b != 0 {
-		t.Errorf("terms %d, %d, want 1 for the first and 0 for the other", a, b)
-	}
-	if again := lead("a"); again != 1 {
-		t.Errorf("renewed as term %d, want 1", again)
-	}
-	if err := f.Yield(t.Context(), "a"); err != nil {
-		t.Fatal(err)
-	}
-	if b, a := lead("b"), lead("a"); b != 2 || a != 0 {
-		t.Errorf("terms %d, %d, want 2 for the new leader and 0 for the old", b, a)
-	}
 }
 
 // TestWholeSchedule takes a thousand deliveries through every retry. The database's clock decides, so the test
