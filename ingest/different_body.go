@@ -117,7 +117,11 @@ func (s *Server) storeApart(submitted *submission, onlyTypes bool, traffic *coun
 				SourceID: submitted.source.ID, MessageID: id, Count: 1, Stored: stored[i].ID,
 			})
 		}
-		submitted.messages[at], submitted.stored[at] = apart.messages[i], stored[i]
+		// The store refuses a copy in a known API version, by reporting it as a duplicate of the first message.
+		if refused := stored[i].Duplicate && stored[i].ID == submitted.stored[at].ID; !refused {
+			submitted.messages[at] = apart.messages[i]
+		}
+		submitted.stored[at] = stored[i]
 	}
 	return nil
 }

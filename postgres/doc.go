@@ -8,7 +8,7 @@
 //   - insert_spooled: those for messages from the spool
 //   - insert_single: a cheaper statement for one ordered message
 //   - write_retry: retry a write if that can help
-//   - duplicate, duplicate_type, former_id: detect messages with a known id
+//   - duplicate, duplicate_type, duplicate_version, former_id: detect messages with a known id
 //   - source_keys, per_tenant: a message's tenant and lookup keys, and keys that are counted for each tenant
 //   - deliveries, record_function: the released methods that claim deliveries and record their results
 //   - wakeup, rate_limit: which instance delivers a message, and when

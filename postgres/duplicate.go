@@ -57,8 +57,8 @@ func (f *originalKey) hasOtherQuery(m *inbox.Message) bool {
 // compareDuplicates sets each duplicate's ID to that of the original, and compares their bodies, queries and types.
 // It is a separate statement because the insert's snapshot doesn't include keys that were committed while it waited. If
 // the comparison fails, the messages are still duplicates, but their ID is 0.
-func compareDuplicates(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []inbox.Stored) {
-	if compare(ctx, conn, batch, stored) != nil {
+func (db *DB) compareDuplicates(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []inbox.Stored) {
+	if db.compare(ctx, conn, batch, stored) != nil {
 		clearDuplicateIDs(stored)
 	}
 }
@@ -72,7 +72,7 @@ func clearDuplicateIDs(stored []inbox.Stored) {
 	}
 }
 
-func compare(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []inbox.Stored) error {
+func (db *DB) compare(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []inbox.Stored) error {
 	var (
 		nos, sourceIDs []int64
 		messageIDs     []string
@@ -108,7 +108,10 @@ func compare(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []
 	if err := compareTypes(ctx, conn, batch, stored, firsts); err != nil {
 		return err
 	}
-	return compareTenants(ctx, conn, batch, stored, firsts)
+	if err := compareTenants(ctx, conn, batch, stored, firsts); err != nil {
+		return err
+	}
+	return db.ignoreVersionResends(ctx, conn, batch, stored)
 }
 
 // compareTenants finds the duplicates with a derived id whose original has another tenant. Two shops can send the same

@@ -123,7 +123,7 @@ func compareTypes(
 
 // separateOrdered gives ordered messages their own ids before the insert, if they differ from an earlier message only
 // in their type. Other messages get theirs after the commit, when the rest of their batch has overtaken them.
-func separateOrdered(ctx context.Context, conn pg.Conn, batch []inbox.Message) error {
+func (db *DB) separateOrdered(ctx context.Context, conn pg.Conn, batch []inbox.Message) error {
 	needsOrder := func(m inbox.Message) bool {
 		return verdictOnOtherType(&m) == messagetype.Deliver &&
 			slices.ContainsFunc(m.Routes, func(r inbox.Route) bool { return r.InOrder || r.LatestOnly })
@@ -138,7 +138,7 @@ func separateOrdered(ctx context.Context, conn pg.Conn, batch []inbox.Message) e
 	if err := takeFormerIDs(ctx, conn, probes); err != nil {
 		return err
 	}
-	if err := compare(ctx, conn, probes, stored); err != nil {
+	if err := db.compare(ctx, conn, probes, stored); err != nil {
 		return err
 	}
 	type key struct {

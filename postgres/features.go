@@ -133,8 +133,8 @@ func (c core) Insert(
 	}))
 }
 
-func (core) Compare(ctx context.Context, tx pgx.Tx, messages []inbox.Message, stored []inbox.Stored) error {
-	return compare(ctx, tx, messages, stored)
+func (c core) Compare(ctx context.Context, tx pgx.Tx, messages []inbox.Message, stored []inbox.Stored) error {
+	return c.db.compare(ctx, tx, messages, stored)
 }
 
 func (core) CountDifferentBodies(ctx context.Context, tx pgx.Tx, list []inbox.DifferentBodies) error {

@@ -142,7 +142,7 @@ func decodeInserted(columns [][]byte) (row insertedRow) {
 // ErrRefused if the database rejects a row's content. After ErrUnavailable the batch may or may not be committed.
 // Sending it again is safe, because committed messages are then duplicates.
 func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) ([]inbox.Stored, error) {
-	if err := separateOrdered(ctx, db.pool, batch); err != nil {
+	if err := db.separateOrdered(ctx, db.pool, batch); err != nil {
 		return nil, fmt.Errorf("compare the types of %d messages: %w", len(batch), pg.MapError(err))
 	}
 	if err := takeFormerIDs(ctx, db.pool, batch); err != nil {
@@ -160,7 +160,7 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 		switch times := spooledTimes(batch); {
 		case times != nil:
 			stored, err = db.insertSpooled(ctx, db.on(conn), params, batch, times)
-		case len(params.objects) > 0 || slices.ContainsFunc(batch, hasStopped):
+		case len(params.objects) > 0 || len(params.versionCopies) > 0 || slices.ContainsFunc(batch, hasStopped):
 			err = pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) (err error) {
 				stored, err = db.insertInLanes(ctx, tx, params, batch)
 				return err
@@ -172,7 +172,7 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 			_, err = db.on(conn).Exec(ctx, pg.AwaitStandbys)
 		}
 		if err == nil {
-			compareDuplicates(ctx, db.on(conn), batch, stored)
+			db.compareDuplicates(ctx, db.on(conn), batch, stored)
 		}
 		return err
 	})

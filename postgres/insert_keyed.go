@@ -78,6 +78,9 @@ func hasPacing(m inbox.Message) bool { return m.Tenant != "" || slices.ContainsF
 
 // insertIn stores a batch within a transaction. If the batch joins lanes, call it through delivery.InLanes.
 func (db *DB) insertIn(ctx context.Context, tx pgx.Tx, p *params, batch []inbox.Message) ([]inbox.Stored, error) {
+	if err := refuseKnownVersions(ctx, tx, p); err != nil {
+		return nil, err
+	}
 	in := newInsertion(p, batch)
 	if err := in.run(ctx, tx.Conn(), nil, nil); err != nil {
 		return nil, err

@@ -146,6 +146,8 @@ type params struct {
 	lanes    []inbox.Lane
 	objects  []delivery.ObjectID // those whose states the batch has
 
+	versionCopies []int64 // the messages that are stored only if their API version is new, by index
+
 	quarantined bool
 	reserved    []int64     // the numbers of the first messages, if they come from the quarantine
 	arrivals    []time.Time // the times of receipt; a missing or zero one means now
@@ -176,6 +178,9 @@ func (db *DB) insertParams(version int64, batch []inbox.Message, quarantined *qu
 	} else if slices.ContainsFunc(batch, isSpooled) {
 		p.arrivals = pg.Column(batch, spooledAt)
 	}
+	if quarantined == nil || !quarantined.Approved {
+		p.versionCopies = db.versionCopies(batch)
+	}
 	for i := range batch {
 		m, no := &batch[i], int64(i+1)
 		for j := range m.Routes {
@@ -191,7 +196,7 @@ func (db *DB) insertParams(version int64, batch []inbox.Message, quarantined *qu
 }
 
 func (p *params) encodeFor(statement *insertStatement) {
-	p.statement = statement
+	p.statement, p.encoder = statement, encoder{p.buf[:0], p.ends[:0]}
 	for _, parameter := range statement.parameters {
 		parameter.encode(p)
 		p.end()

@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/apiversion"
 	"github.com/inboxd/inboxd/internal/lib/shell"
 )
 
@@ -30,18 +31,12 @@ func (p *Plan) AddForNewSource(source *inbox.Source, serverLimit int64) {
 	}
 }
 
-// duplicateForVersions has the setting duplicate for the providers that send an event under one id in each endpoint's
-// API version. A provider belongs here only if all fields that change in a retry are known.
-var duplicateForVersions = map[string]json.RawMessage{
-	"stripe": json.RawMessage(`{"own_message": true, "without": ["json:pending_webhooks"]}`),
-}
-
 // SettingsForVersions returns a source's settings, with the addition that delivers an event once in each API version.
 // It returns nil if the provider needs none, or if the source has its own rule for duplicates.
 func SettingsForVersions(source *inbox.Source) json.RawMessage {
 	var own map[string]json.RawMessage
 	_ = json.Unmarshal(source.Settings, &own) // the sheet has accepted them, but they may be empty
-	duplicate := duplicateForVersions[source.Provider]
+	duplicate := apiversion.Setting(source.Provider)
 	if duplicate == nil || own["duplicate"] != nil {
 		return nil
 	}

@@ -16,7 +16,7 @@
 // A transaction takes its locks in this order:
 //  1. the replay locks of messages, sorted
 //  2. lanes, sorted and all at once, which covers their waiting deliveries; it advances them before it commits
-//  3. the keys of new messages, or the deliveries whose claims it ends
+//  3. the events that get another API version and then the keys of new messages, or the deliveries whose claims it ends
 //  4. the objects of latest_only, sorted
 //  5. other deliveries that aren't claimed
 //

@@ -388,7 +388,8 @@ func erasedAmong(ctx context.Context, conn pg.Conn, ids []int64) ([]int64, error
 
 // IgnoreResends clears DifferentBody for the duplicates of erased messages. Many providers change a few bytes
 // when they resend, and the original is no longer there to compare, so the quarantine would get the erased data back.
-// The exception is a source that gives different events the same id: dropping those would lose messages.
+// The exception is a source that gives different events the same id: dropping those would lose messages. Package
+// postgres handles the sources whose separate messages are only API versions of one event.
 func IgnoreResends(ctx context.Context, conn pg.Conn, batch []inbox.Message, stored []inbox.Stored) error {
 	suspect := func(i int) bool {
 		return stored[i].DifferentBody && (!batch[i].OwnMessage || batch[i].Headers.DifferentFrom() != 0)

@@ -147,7 +147,7 @@ func (a *acceptance) insertPart(
 	ctx context.Context, tx pgx.Tx, messages []inbox.Message, numbers []int64,
 ) ([]inbox.Stored, error) {
 	messages = slices.Clone(messages) // Insert changes ids, and OwnID needs the originals
-	stored, err := a.core.Insert(ctx, tx, a.version, messages, Arrival{numbers, a.was.ReceivedAt})
+	stored, err := a.core.Insert(ctx, tx, a.version, messages, Arrival{numbers, a.was.ReceivedAt, a.wantsDifferent()})
 	if err == nil {
 		err = a.core.Compare(ctx, tx, messages, stored)
 	}
@@ -202,8 +202,11 @@ func (a *acceptance) storeApart(
 				}
 				own[i] = again[0]
 			}
+			if own[i].ID == stored[at].ID { // the copy was refused for its API version
+				apart[i] = a.messages[at]
+			}
 			stored[at] = own[i]
-			if own[i].DifferentBody { // the generated id is taken
+			if own[i].DifferentBody { // it was refused, or the generated id is taken
 				_, difference, _ := apart[i].Separate(own[i])
 				rest = append(rest, difference)
 			} else if !own[i].Duplicate {

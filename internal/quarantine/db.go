@@ -16,7 +16,7 @@ import (
 
 // Core is what the quarantine needs of the insert, which is in package postgres.
 type Core interface {
-	// Insert stores messages that were routed with a version of the snapshot. It may replace their ids by former ones.
+	// Insert stores messages that were routed with a version of the snapshot. It may replace their ids by stored ones.
 	Insert(ctx context.Context, tx pgx.Tx, version int64, messages []inbox.Message, at Arrival) ([]inbox.Stored, error)
 	// Compare marks the duplicates in stored that differ from their originals.
 	Compare(ctx context.Context, tx pgx.Tx, messages []inbox.Message, stored []inbox.Stored) error
@@ -29,6 +29,7 @@ type Core interface {
 type Arrival struct {
 	Numbers    []int64
 	ReceivedAt time.Time
+	Approved   bool // an operator wants different bodies stored, even in a known API version
 }
 
 // DB runs the SQL of the quarantine. postgres.DB embeds it, so each exported method is a public name.
