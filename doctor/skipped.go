@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/apiversion"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/optional"
 )
@@ -47,22 +48,26 @@ func (j *Judge) differentBodies(v *verdict, s *inbox.Source, t tally.Tally) {
 		"Another query or type counts as another body. They were acknowledged and not delivered. The quarantine keeps "+
 			"them, within its limits. ")
 	deliver := deliverQuarantined(s.Name, inbox.DifferentBody)
+	intended := changeSource("This is intended", s.Name, object{"ignore_different_bodies": true},
+		"--ignore-different-bodies")
 	if advisor, ok := j.Secrets.(optional.DuplicateAdvisor); ok {
 		if settings := advisor.SettingsForVersions(s); settings != nil {
 			f.Effect += "If two endpoints with different API versions send here, your app has got only the version " +
-				"that came first. The commands deliver each version once, and still recognise a retry."
+				"that came first. The commands deliver each version once, and still recognise a retry. Declare " +
+				"them intended only if your app needs none of them."
 			f.addActions(changeSource("Deliver each version", s.Name, object{"settings": settings},
-				"--settings "+ShellWord(string(settings))), deliver)
+				"--settings "+ShellWord(string(settings))), deliver).addAlternative(intended)
 			return
 		}
 	}
 	f.Effect += "If they are separate events, or versions of one event that your app needs, deliver them. "
-	if s.TakesRequests() {
+	if apiversion.Selected(s.Provider, s.Settings) {
+		f.Effect += "This source already delivers each API version once, so your app may then get an event twice. "
+	} else if s.TakesRequests() {
 		f.Effect += "The source's setting duplicate.own_message does that for later bodies. "
 	}
 	f.Effect += "Otherwise declare them intended, so that they are neither delivered nor reported."
-	f.addActions(deliver).addAlternative(
-		changeSource("This is intended", s.Name, object{"ignore_different_bodies": true}, "--ignore-different-bodies"))
+	f.addActions(deliver).addAlternative(intended)
 }
 
 // keptWhileDisabled reports the requests that an enabled source has in its quarantine from the time before.

@@ -34,8 +34,11 @@ func TestAnEventArrivesOnceInEachAPIVersion(t *testing.T) {
 			send(2, "old", "new")
 			if stored {
 				f := s.Finding(t, "different_bodies")
-				if strings.Contains(fmt.Sprint(f.Effect, f.Actions), "intended") {
-					t.Errorf("the finding offers to ignore the other version: %+v", f)
+				if strings.Contains(fmt.Sprint(f.Commands), "--ignore") {
+					t.Errorf("the finding's commands ignore the other version: %+v", f)
+				}
+				if !strings.Contains(fmt.Sprint(f.Actions), "This is intended") {
+					t.Errorf("the finding can't be declared intended: %+v", f)
 				}
 				for _, command := range f.Commands {
 					s.Shell(t, command)
@@ -43,7 +46,11 @@ func TestAnEventArrivesOnceInEachAPIVersion(t *testing.T) {
 			}
 			s.wantDelivered(t, 2)
 			send(1, "new", "old") // retries
+			s.post(t, []byte(`{"id": "evt_1", "type": "payment_intent.succeeded", "api_version": "new"}`), http.StatusOK)
 			s.wantDelivered(t, 2)
+			if n := s.world.Count(t, `SELECT count(*) FROM quarantine`); n != 1 {
+				t.Errorf("%d requests are quarantined, want only the other body of a known version", n)
+			}
 			if n := s.world.Count(t, `SELECT count(*) FROM inbox_message WHERE ordering_key = 'evt_1'`); n != 2 {
 				t.Errorf("%d messages have the source's own ordering key, want 2", n)
 			}
