@@ -67,6 +67,8 @@ func TestConnectAcceptsALargeEvent(t *testing.T) {
 	s.Expect(t, 0, "connect shopify"+dryRun, `"body_limit": 4194304`)
 	s.Expect(t, 0, "connect gitlab --variant secret-token"+dryRun, `"body_limit": 0`)
 	generous.Expect(t, 0, "connect shopify"+dryRun, `"body_limit": 0`)
+	strict := s.world.Start(t, func(c *gateway.Config) { c.Settings.BodyLimit = 64 << 10 })
+	strict.Expect(t, 0, "connect shopify"+dryRun, `"body_limit": 0`)
 	s.Expect(t, 0, "sources create gitlab --provider gitlab --variant secret-token --mock")
 	s.Expect(t, 0, "sources get gitlab --json", `"body_limit": 26214400`)
 }

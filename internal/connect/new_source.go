@@ -15,9 +15,14 @@ import (
 // bodyLimit fits an order of about 2,000 lines at Shopify.
 const bodyLimit = 4 << 20
 
-// AddForNewSource adds those choices to the plan. serverLimit is the body limit of a source that sets none.
+// defaultServerLimit is the default of the server's --body-limit. A lower limit is the operator's choice.
+const defaultServerLimit = 1 << 20
+
+// AddForNewSource adds those choices to the plan. serverLimit is the body limit of a source that sets none, or 0
+// if that is unknown.
 func (p *Plan) AddForNewSource(source *inbox.Source, serverLimit int64) {
-	if source.BodyLimit == 0 && max(serverLimit, p.Variant.BodyLimit) < bodyLimit {
+	lowered := serverLimit > 0 && serverLimit < defaultServerLimit
+	if source.BodyLimit == 0 && !lowered && max(serverLimit, p.Variant.BodyLimit) < bodyLimit {
 		p.Source = append(p.Source, Choice{
 			Setting: "body_limit", Value: bodyLimit, listedLast: true,
 			Reason: "An event of up to 4 MiB, such as a large order, is accepted.",
