@@ -15,6 +15,7 @@ import (
 var splitScenes = scenes{
 	"guides/split-a-source":                     copySplitFiles,
 	"guides/split-a-source#add-an-installation": checkStart,
+	"guides/split-a-source#move-buckets":        removeSpool,
 	"guides/split-a-source#end":                 checkMove,
 }
 
@@ -48,6 +49,9 @@ func copySplitFiles(t *testing.T, r *reader) {
 }
 
 func checkStart(t *testing.T, r *reader) { sendThroughHAProxy(t, r, "a") }
+
+// removeSpool lets the move meet one settings file with a spool and one without.
+func removeSpool(t *testing.T, r *reader) { r.run(t, "sed -i.old '/^INBOXD_SPOOL=/d' ~/inboxd-b/env") }
 
 // checkMove also checks that the secrets are saved, and that a new source belongs to the installation a,
 // because HAProxy sends its requests there.
