@@ -43,15 +43,15 @@ func (r *Runner) schedule(ctx context.Context, snapshot *inbox.Snapshot) error {
 
 func (r *Runner) scheduleSource(ctx context.Context, s *inbox.Source, g *inbox.GapState, t *inbox.SourceStats) error {
 	before := g.GapRecord
-	if observe(&g.GapRecord, t, g.At); g.GapRecord != before {
+	if Observe(&g.GapRecord, t, g.At); g.GapRecord != before {
 		err := r.cfg.Store.ChangeGapRecord(ctx, s.ID, func(stored *inbox.GapRecord, _ time.Time) {
-			observe(stored, t, g.At)
+			Observe(stored, t, g.At)
 		})
 		if err != nil {
 			return err
 		}
 	}
-	cause := dueCause(&g.GapRecord, s, g.At)
+	cause := DueCause(&g.GapRecord, s, g.At)
 	if cause == "" && g.Failures == 0 && g.At.Sub(g.ScheduledAt) >= holeSpacing && !g.IgnoredFrom(s).IsZero() {
 		cause = inbox.GapByChange
 	}
@@ -94,11 +94,11 @@ func (r *Runner) back(s *inbox.Source) time.Duration {
 	return 0
 }
 
-// observe follows a source's traffic, and records a hole when:
+// Observe follows a source's traffic, and records a hole when:
 //   - the source accepts a request after a long pause, whether inboxd, the network or the provider was down;
 //   - it accepts a request after it has refused many;
 //   - it becomes silent.
-func observe(r *inbox.GapRecord, t *inbox.SourceStats, now time.Time) {
+func Observe(r *inbox.GapRecord, t *inbox.SourceStats, now time.Time) {
 	pause := t.LastAccepted.Sub(r.AcceptedAt)
 	resumed := pause > 0 && r.Refusing || pause >= holeLength && !r.AcceptedAt.IsZero()
 	if resumed || t.Silent() && r.HoleAt.Before(now.Add(t.SilentAfter-t.Quiet)) {
@@ -113,8 +113,8 @@ func observe(r *inbox.GapRecord, t *inbox.SourceStats, now time.Time) {
 	}
 }
 
-// dueCause returns why a check is due, or "" if none is.
-func dueCause(r *inbox.GapRecord, s *inbox.Source, now time.Time) inbox.GapCause {
+// DueCause returns why a check is due, or "" if none is.
+func DueCause(r *inbox.GapRecord, s *inbox.Source, now time.Time) inbox.GapCause {
 	age := now.Sub(r.ScheduledAt)
 	// A check ends GapSettle ago, so the end of a hole needs a second one.
 	holeSettled := r.HoleAt.Add(inbox.GapSettle)

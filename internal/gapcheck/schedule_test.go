@@ -1,10 +1,11 @@
-package gapcheck
+package gapcheck_test
 
 import (
 	"testing"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/gapcheck"
 )
 
 var noon = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
@@ -33,8 +34,8 @@ func TestDueCause(t *testing.T) {
 		{"that was checked, too", record{ScheduledAt: before(15), HoleAt: before(30)}, ""},
 		{"a day after a hole", record{ScheduledAt: before(10), RecheckAt: noon}, inbox.GapByRecheck},
 	} {
-		if got := dueCause(&c.record, &inbox.Source{UpdatedAt: before(1000)}, noon); got != c.want {
-			t.Errorf("%s: dueCause = %q, want %q", c.name, got, c.want)
+		if got := gapcheck.DueCause(&c.record, &inbox.Source{UpdatedAt: before(1000)}, noon); got != c.want {
+			t.Errorf("%s: DueCause = %q, want %q", c.name, got, c.want)
 		}
 	}
 }
@@ -61,7 +62,7 @@ func TestObserve(t *testing.T) {
 		holes := 0
 		for i := range c.seen {
 			now := noon.Add(time.Duration(i) * time.Second)
-			if observe(&r, &c.seen[i], now); r.HoleAt.Equal(now) {
+			if gapcheck.Observe(&r, &c.seen[i], now); r.HoleAt.Equal(now) {
 				holes++
 			}
 		}
