@@ -36,7 +36,7 @@ func NewFallbackWatcher(cfg WatcherConfig) *FallbackWatcher {
 func (f *FallbackWatcher) Run(ctx context.Context) error {
 	w := f.watcher
 	turn := func(ctx context.Context) error {
-		critical, err := w.turn(ctx, nil)
+		critical, err := w.Turn(ctx, nil)
 		f.alarmed.Store(critical)
 		return err
 	}

@@ -1,4 +1,4 @@
-package health
+package health_test
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
@@ -39,8 +40,8 @@ func (b *board) Report(
 func (*board) Leave(context.Context, string) error { return nil } // as if each instance were killed
 
 // start runs an instance that can't use the secrets of the sources that lacks returns.
-func (b *board) start(ctx context.Context, name, roles string, lacks func() []int64) *Reporter {
-	r := &Reporter{
+func (b *board) start(ctx context.Context, name, roles string, lacks func() []int64) *health.Reporter {
+	r := &health.Reporter{
 		Store: b, Counter: tally.NewCounter(time.Now), Clock: time.Now, Name: name, Roles: strings.Fields(roles),
 		Tasks:  periodic.NewResults(time.Now).Tasks,
 		Ready:  func() bool { return true },
@@ -71,7 +72,7 @@ func TestOnlyAnInstanceWithABetterOneIsUnable(t *testing.T) {
 			lacks := func(ids []int64) func() []int64 {
 				return func() []int64 { return map[bool][]int64{true: ids}[lost.Load()] }
 			}
-			instances := []*Reporter{b.start(t.Context(), "a", test.rolesA, lacks(test.a))}
+			instances := []*health.Reporter{b.start(t.Context(), "a", test.rolesA, lacks(test.a))}
 			time.Sleep(2 * time.Second) // of the bubble's clock, like all times here
 			instances = append(instances, b.start(t.Context(), "b", test.rolesB, lacks(test.b)))
 			lost.Store(true)
@@ -97,11 +98,12 @@ func TestProblemsOfOtherInstances(t *testing.T) {
 		b, none := &board{rows: map[string]tally.Instance{}}, func() []int64 { return nil }
 		running, kill := context.WithCancel(t.Context())
 		asked, other := b.start(t.Context(), "a", "processor", none), b.start(running, "b", "processor", none)
-		expect := func(want string, failing ...*Reporter) {
+		expect := func(want string, failing ...*health.Reporter) {
 			t.Helper()
 			for range 30 {
-				for _, r := range []*Reporter{asked, other} {
-					r.Note(TaskClaim, time.Now(), map[bool]error{true: errors.New("locked")}[slices.Contains(failing, r)])
+				for _, r := range []*health.Reporter{asked, other} {
+					err := map[bool]error{true: errors.New("locked")}[slices.Contains(failing, r)]
+					r.Note(health.TaskClaim, time.Now(), err)
 				}
 				time.Sleep(time.Second) // of the bubble's clock
 			}
@@ -128,13 +130,13 @@ func TestProblemsOfOtherInstances(t *testing.T) {
 
 // quiet is a database without incidents, in which notices may be blocked.
 type quiet struct {
-	IncidentStore
+	health.IncidentStore
 	blocked atomic.Bool
 }
 
-func (*quiet) Unsettled(context.Context) ([]Incident, error) { return nil, nil }
-func (*quiet) Tidy(context.Context) error                    { return nil }
-func (*quiet) Expire(context.Context) error                  { return nil }
+func (*quiet) Unsettled(context.Context) ([]health.Incident, error) { return nil, nil }
+func (*quiet) Tidy(context.Context) error                           { return nil }
+func (*quiet) Expire(context.Context) error                         { return nil }
 
 func (q *quiet) CanNotify(context.Context) error {
 	return map[bool]error{true: inbox.ErrUnavailable}[q.blocked.Load()]
@@ -153,9 +155,9 @@ func TestHeartbeat(t *testing.T) {
 			follows, isBroken atomic.Bool
 			failure           atomic.Value
 		)
-		w := NewWatcher(WatcherConfig{
+		w := health.NewWatcher(health.WatcherConfig{
 			Store: &store, Leading: func() bool { return !follows.Load() }, Clock: time.Now,
-			Problems: func() []Problem { return nil },
+			Problems: func() []health.Problem { return nil },
 			Note: func(_ string, _ time.Time, err error) {
 				if err != nil {
 					failure.Store(err.Error())

@@ -1,6 +1,6 @@
 //go:build race
 
-package health
+package health_test
 
 import (
 	"os"

@@ -14,9 +14,9 @@ import (
 // shownParts is the number of parts that the summary describes. It also has the first part of each kind.
 const shownParts = 4
 
-// sum returns the installation's trouble. It has the highest severity of the parts, and the times of the parts that
+// Sum returns the installation's trouble. It has the highest severity of the parts, and the times of the parts that
 // have that severity. shared is the trouble of the sources and handlers that the problems may explain.
-func (w *Watcher) sum(problems []Problem, shared []named) tally.Trouble {
+func (w *Watcher) Sum(problems []Problem, shared []NamedTrouble) tally.Trouble {
 	var parts []tally.Trouble
 	for _, p := range problems {
 		parts = append(parts, p.Trouble)
@@ -74,9 +74,9 @@ func firstParts(parts []tally.Trouble) (summaries []string, kinds string) {
 
 // databaseCauses returns one summary of the database's failure, and those of the problems that don't follow from it.
 // It returns nil unless the database has failed.
-func databaseCauses(problems []Problem, shared []named) (summaries []string) {
+func databaseCauses(problems []Problem, shared []NamedTrouble) (summaries []string) {
 	failed := slices.IndexFunc(problems, func(p Problem) bool { return p.Database })
-	unstored := slices.IndexFunc(shared, func(s named) bool { return s.Database })
+	unstored := slices.IndexFunc(shared, func(s NamedTrouble) bool { return s.Database })
 	switch {
 	case failed >= 0:
 		summaries = []string{problems[failed].Summary}
@@ -94,14 +94,14 @@ func databaseCauses(problems []Problem, shared []named) (summaries []string) {
 }
 
 // lossText returns a sentence about the requests that the database didn't store, with a space after it, or "".
-func lossText(shared []named) string {
+func lossText(shared []NamedTrouble) string {
 	var (
 		refused int64
 		sources []string
 	)
 	for _, s := range shared {
 		if s.Database {
-			refused, sources = refused+s.Affected, append(sources, s.name)
+			refused, sources = refused+s.Affected, append(sources, s.Name)
 		}
 	}
 	if len(sources) > shownParts {

@@ -11,10 +11,10 @@ import (
 
 var installation inbox.Subject
 
-// named is the trouble of a subject, with the subject's name.
-type named struct {
+// NamedTrouble is the trouble of a subject, with the subject's name.
+type NamedTrouble struct {
 	tally.Trouble
-	name string
+	Name string
 }
 
 // troubles returns the trouble of each subject that has some or that has an open incident.
@@ -22,37 +22,37 @@ type named struct {
 // Trouble without a cause of its own belongs to the installation while the installation has a problem that may
 // explain it, or an incident that is ending. So one fault is one incident, however much it affects.
 func (w *Watcher) troubles(
-	problems []Problem, latest *assessed, open map[inbox.Subject]*Incident,
-) map[inbox.Subject]named {
-	troubles := make(map[inbox.Subject]named)
+	problems []Problem, latest *Assessed, open map[inbox.Subject]*Incident,
+) map[inbox.Subject]NamedTrouble {
+	troubles := make(map[inbox.Subject]NamedTrouble)
 	if latest == nil {
-		troubles[installation] = named{Trouble: w.sum(problems, nil)}
+		troubles[installation] = NamedTrouble{Trouble: w.Sum(problems, nil)}
 		return troubles
 	}
 	for subject, i := range open {
-		troubles[subject] = named{name: i.Name}
+		troubles[subject] = NamedTrouble{Name: i.Name}
 	}
-	w.discards = latest.discards
+	w.discards = latest.Discards
 	for _, d := range w.discards {
 		if w.cfg.Clock().Sub(d.Last) < patience {
-			troubles[inbox.Subject{HandlerID: d.HandlerID}] = named{discarded(d), d.Handler}
+			troubles[inbox.Subject{HandlerID: d.HandlerID}] = NamedTrouble{discarded(d), d.Handler}
 		}
 	}
-	explained := explainsSharedTrouble(problems, latest.all)
+	explained := explainsSharedTrouble(problems, latest.All)
 	recovering := open[installation] != nil && len(problems) == 0
-	var shared []named
-	for i := range latest.all {
-		a := &latest.all[i]
+	var shared []NamedTrouble
+	for i := range latest.All {
+		a := &latest.All[i]
 		switch attribute(a.Trouble, open[a.Subject], explained, recovering) {
 		case toSubject:
-			troubles[a.Subject] = named{a.Trouble, a.Name}
+			troubles[a.Subject] = NamedTrouble{a.Trouble, a.Name}
 		case toInstallation:
-			shared = append(shared, named{a.Trouble, a.Name})
+			shared = append(shared, NamedTrouble{a.Trouble, a.Name})
 			delete(troubles, a.Subject) // an incident about something else stays as it is
 		case toNobody:
 		}
 	}
-	troubles[installation] = named{Trouble: w.sum(problems, shared)}
+	troubles[installation] = NamedTrouble{Trouble: w.Sum(problems, shared)}
 	return troubles
 }
 

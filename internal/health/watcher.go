@@ -48,7 +48,7 @@ type WatcherConfig struct {
 // it also works while the tables of messages can't be read.
 type Watcher struct {
 	cfg      WatcherConfig
-	assessed chan assessed
+	assessed chan Assessed
 	workedAt atomic.Pointer[time.Time] // by Go's clock; nil if the latest turn has found that inboxd doesn't work
 
 	trackers  map[inbox.Subject]*Tracker
@@ -58,9 +58,10 @@ type Watcher struct {
 	errTidy   error // of the latest turn; it doesn't stop the heartbeat
 }
 
-type assessed struct {
-	all      []inbox.Assessment
-	discards []tally.Discard
+// Assessed is one round of the leader's assessments.
+type Assessed struct {
+	All      []inbox.Assessment
+	Discards []tally.Discard
 	at       time.Time
 }
 
@@ -72,13 +73,13 @@ const (
 
 // NewWatcher returns a Watcher.
 func NewWatcher(cfg WatcherConfig) *Watcher {
-	return &Watcher{cfg: cfg, assessed: make(chan assessed, 1), trackers: make(map[inbox.Subject]*Tracker)}
+	return &Watcher{cfg: cfg, assessed: make(chan Assessed, 1), trackers: make(map[inbox.Subject]*Tracker)}
 }
 
 // Observe hands over the leader's assessments of all sources and handlers. It doesn't block.
 func (w *Watcher) Observe(all []inbox.Assessment, counts *tally.Counts) {
 	select {
-	case w.assessed <- assessed{all, counts.Discards, time.Now()}:
+	case w.assessed <- Assessed{all, counts.Discards, time.Now()}:
 	default: // a turn is waiting for the database
 	}
 }
@@ -100,7 +101,7 @@ func (w *Watcher) Run(ctx context.Context, checks ...periodic.Task) error {
 
 // watch runs a turn after the next assessment, so the assessments set its pace.
 func (w *Watcher) watch(ctx context.Context) error {
-	var latest *assessed
+	var latest *Assessed
 	select {
 	case <-ctx.Done():
 		return nil
@@ -112,7 +113,7 @@ func (w *Watcher) watch(ctx context.Context) error {
 	case <-time.After(watchEvery):
 	}
 	started := time.Now()
-	critical, err := w.turn(ctx, latest)
+	critical, err := w.Turn(ctx, latest)
 	w.cfg.Note(TaskIncidents, started, err)
 	if err != nil || critical {
 		w.workedAt.Store(nil)
@@ -122,9 +123,9 @@ func (w *Watcher) watch(ctx context.Context) error {
 	return cmp.Or(err, w.errTidy)
 }
 
-// turn brings the incidents up to date. Without assessments, it leaves those of sources and handlers as they are.
-// critical reports whether the installation has a critical incident.
-func (w *Watcher) turn(ctx context.Context, latest *assessed) (critical bool, err error) {
+// Turn brings the incidents up to date. Without assessments, it leaves those of sources and handlers as they are.
+// critical reports whether the installation has a critical incident. Don't call it while Run runs.
+func (w *Watcher) Turn(ctx context.Context, latest *Assessed) (critical bool, err error) {
 	unsettled, err := w.unsettled(ctx)
 	if err != nil {
 		return false, err
@@ -157,7 +158,7 @@ func (w *Watcher) turn(ctx context.Context, latest *assessed) (critical bool, er
 		}
 		t := troubles[subject]
 		if next, ok := w.trackers[subject].Follow(open[subject], t.Trouble, w.cfg.Clock()); ok {
-			next.Subject, next.Name = subject, t.name
+			next.Subject, next.Name = subject, t.Name
 			changed = append(changed, next)
 		}
 	}

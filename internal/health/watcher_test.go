@@ -173,10 +173,10 @@ func play(t *testing.T, phases []phase) []inbox.Notice {
 			}
 			p.books.Until, p.shop.Until = until, until
 			var err error
-			stopped, err = w.Turn(t.Context(), []inbox.Assessment{
+			stopped, err = w.Turn(t.Context(), &health.Assessed{All: []inbox.Assessment{
 				{Subject: inbox.Subject{SourceID: f.SourceID}, Name: "shop", Trouble: p.shop},
 				{Subject: inbox.Subject{HandlerID: f.HandlerID}, Name: "books", Trouble: p.books},
-			}, discards)
+			}, Discards: discards})
 			if err != nil && !errors.Is(err, errLocked) {
 				t.Fatal(err)
 			}
