@@ -8,9 +8,9 @@ import (
 	"github.com/inboxd/inboxd/api"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/copyhold"
+	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/tally"
-	"github.com/inboxd/inboxd/internal/spool"
 )
 
 // This file keeps an instance from acting on the outside world until it knows that its database isn't a held copy.
@@ -91,7 +91,7 @@ func (g *Gateway) decideRestore(ctx context.Context, deadline time.Time) error {
 			heldBy = copyhold.BySpool
 		}
 	case !g.hasRole("ingest"): // if there is a spool, an instance with that role watches it
-		spools, err := spool.Reports(watching, g.db.Pool())
+		spools, err := health.SpoolReports(watching, g.db.Pool())
 		if err != nil || slices.ContainsFunc(spools, func(s tally.Spool) bool { return s.InUse }) {
 			return err
 		}

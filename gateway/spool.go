@@ -184,7 +184,7 @@ func (c *sourcesCopy) load(ctx context.Context) error {
 // checkSpools reports, while this instance is the leader, the spools that aren't being emptied. It also runs without
 // --spool, so that a spool isn't forgotten when the instances that used it are gone.
 func (g *Gateway) checkSpools(ctx context.Context) (time.Duration, error) {
-	spools, err := spool.Reports(ctx, g.leaderDB.Pool())
+	spools, err := health.SpoolReports(ctx, g.leaderDB.Pool())
 	if err != nil {
 		return spoolsEvery, err
 	}
@@ -208,7 +208,7 @@ func (g *Gateway) hasOldSpooled(ctx context.Context, led time.Duration) (bool, e
 	if g.cfg.Settings.Spool != "" && led < reportedAfter {
 		return true, nil
 	}
-	spools, err := spool.Reports(ctx, g.adminDB.Pool())
+	spools, err := health.SpoolReports(ctx, g.adminDB.Pool())
 	now := g.snapshots.Now()
 	return slices.ContainsFunc(spools, func(s tally.Spool) bool {
 		return s.Age(now) > old && health.SpoolInUse(&s, now)

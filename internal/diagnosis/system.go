@@ -14,7 +14,6 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/pg"
-	"github.com/inboxd/inboxd/internal/spool"
 	"github.com/inboxd/inboxd/migrations"
 )
 
@@ -122,7 +121,7 @@ func (db *DB) system(ctx context.Context) (*inbox.System, error) {
 		if s.Reports, err = health.NewDB(db.pool).Running(ctx, s.At); err != nil {
 			return nil, err
 		}
-		if s.Spools, err = spool.Reports(ctx, db.pool); err != nil {
+		if s.Spools, err = health.SpoolReports(ctx, db.pool); err != nil {
 			return nil, err
 		}
 	}

@@ -1,12 +1,15 @@
 package health
 
 import (
+	"context"
 	"fmt"
 	"time"
 
 	"github.com/dustin/go-humanize"
+	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/internal/lib/tally"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // spoolSilent is how long a spool may go unmeasured. Measuring a large one takes a minute, and so does the pause.
@@ -70,4 +73,24 @@ func counted(n int64, noun string) string {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+const readSpoolReports = `
+SELECT id, location, instance, measured_at, gained_at, files, requests, bytes, max_bytes, oldest_at, held_files,
+       held_requests, error, in_use
+FROM spool WHERE location <> '' AND (files + held_files > 0 OR in_use OR measured_at > now() - interval '2 minutes')
+ORDER BY location, id`
+
+// SpoolReports returns the spools that instances use, and those that weren't left empty for certain.
+func SpoolReports(ctx context.Context, conn pg.Conn) ([]tally.Spool, error) {
+	rows, _ := conn.Query(ctx, readSpoolReports)
+	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s tally.Spool, err error) {
+		err = row.Scan(&s.ID, &s.Location, &s.Instance, &s.MeasuredAt, &s.GainedAt, &s.Files, &s.Requests, &s.Bytes,
+			&s.MaxBytes, pg.Nullable(&s.OldestAt), &s.HeldFiles, &s.HeldRequests, &s.Error, &s.InUse)
+		return s, err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read the spools' sizes: %w", pg.MapError(err))
+	}
+	return list, nil
 }

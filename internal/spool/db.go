@@ -131,26 +131,6 @@ func (db *DB) Report(ctx context.Context, s *tally.Spool, began time.Time) error
 	return copyhold.Decide(ctx, db.Shared.Pool(), "") // only the owner reports, so this database is no copy
 }
 
-const readReports = `
-SELECT id, location, instance, measured_at, gained_at, files, requests, bytes, max_bytes, oldest_at, held_files,
-       held_requests, error, in_use
-FROM spool WHERE location <> '' AND (files + held_files > 0 OR in_use OR measured_at > now() - interval '2 minutes')
-ORDER BY location, id`
-
-// Reports returns the spools that instances use, and those that weren't left empty for certain.
-func Reports(ctx context.Context, conn pg.Conn) ([]tally.Spool, error) {
-	rows, _ := conn.Query(ctx, readReports)
-	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s tally.Spool, err error) {
-		err = row.Scan(&s.ID, &s.Location, &s.Instance, &s.MeasuredAt, &s.GainedAt, &s.Files, &s.Requests, &s.Bytes,
-			&s.MaxBytes, pg.Nullable(&s.OldestAt), &s.HeldFiles, &s.HeldRequests, &s.Error, &s.InUse)
-		return s, err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read the spools' sizes: %w", pg.MapError(err))
-	}
-	return list, nil
-}
-
 // The actions of operators, as the audit log names them.
 const (
 	actionAdopt   inbox.Action = "spool.adopt"

@@ -36,7 +36,7 @@ func TestSpoolThatIsNotEmptied(t *testing.T) {
 	db := &spool.DB{Watched: f.DB, Shared: f.DB}
 	stuck := func(later time.Duration) bool {
 		t.Helper()
-		list, err := spool.Reports(t.Context(), f.DB.Pool())
+		list, err := health.SpoolReports(t.Context(), f.DB.Pool())
 		if err != nil || len(list) != 1 {
 			t.Fatalf("the reports are %+v, %v", list, err)
 		}
@@ -80,7 +80,7 @@ func TestSpoolStaysInUse(t *testing.T) {
 	}
 	report(leaves, "b", false)
 	report(leaves, "c", false)
-	list, err := spool.Reports(t.Context(), f.DB.Pool())
+	list, err := health.SpoolReports(t.Context(), f.DB.Pool())
 	if err != nil || len(list) != 2 || health.SpoolUnwatched(&list[0], list[1].MeasuredAt) == nil {
 		t.Errorf("the reports are %+v, %v; want a as a finding, and c", list, err)
 	}

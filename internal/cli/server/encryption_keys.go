@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/spool"
 	"github.com/inboxd/inboxd/postgres"
@@ -77,7 +78,7 @@ func (cmd *secretsRekey) rekeySpool(ctx context.Context, c *cli.IO, db *postgres
 			return err
 		}
 	}
-	spools, _ := spool.Reports(ctx, db.Pool()) // an older schema has no spools
+	spools, _ := health.SpoolReports(ctx, db.Pool()) // an older schema has no spools
 	for _, s := range spools {
 		if s.ID != done && s.Files+s.HeldFiles > 0 {
 			fmt.Fprintf(c.Err, "warning: the spool %s of %s has files that may need the old keys; "+
