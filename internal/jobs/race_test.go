@@ -1,6 +1,6 @@
 //go:build race
 
-package jobs
+package jobs_test
 
 import (
 	"os"

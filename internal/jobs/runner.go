@@ -31,10 +31,14 @@ type Store interface {
 
 // Timing and size limits for jobs.
 const (
-	jobPage    = 500 // deliveries per transaction; small, so that row locks are brief
-	jobPoll    = time.Second
-	roomPoll   = 50 * time.Millisecond // the poll interval while handlers have no room
-	jobTimeout = 30 * time.Second      // for one page of one job
+	jobPage    = 500              // deliveries per transaction; small, so that row locks are brief
+	jobTimeout = 30 * time.Second // for one page of one job
+)
+
+// The poll intervals of a Runner.
+const (
+	JobPoll  = time.Second
+	RoomPoll = 50 * time.Millisecond // while handlers have no room
 )
 
 // Config configures a Runner. All fields except Logger are required.
@@ -81,6 +85,13 @@ func (j *Runner) Run(ctx context.Context) error {
 	return nil
 }
 
+// Turn runs one turn of a Runner that isn't running, and returns how long it would pause. Turn and Selections are for
+// tests. They aren't methods, because leader.Jobs and processor.Jobs would make those public.
+func Turn(ctx context.Context, j *Runner) (time.Duration, error) { return j.turn(ctx) }
+
+// Selections returns the number of jobs whose selection j remembers. Don't call it during a turn.
+func Selections(j *Runner) int { return len(j.working) }
+
 // turn processes one page of each job, and returns how long to pause.
 func (j *Runner) turn(ctx context.Context) (time.Duration, error) {
 	started := time.Now()
@@ -88,7 +99,7 @@ func (j *Runner) turn(ctx context.Context) (time.Duration, error) {
 	jobs, err := j.cfg.Store.RunningJobs(read)
 	cancel()
 	if err != nil {
-		return jobPoll, err
+		return JobPoll, err
 	}
 	j.running.Set(float64(len(jobs)))
 	for id := range j.working {
@@ -96,7 +107,7 @@ func (j *Runner) turn(ctx context.Context) (time.Duration, error) {
 			delete(j.working, id)
 		}
 	}
-	rest, busy := jobPoll, false
+	rest, busy := JobPoll, false
 	for i := range jobs {
 		if ctx.Err() != nil {
 			break
@@ -111,12 +122,12 @@ func (j *Runner) turn(ctx context.Context) (time.Duration, error) {
 		case acted:
 			busy = true
 		default:
-			rest = min(rest, roomPoll)
+			rest = min(rest, RoomPoll)
 		}
 	}
 	switch {
 	case err != nil:
-		return jobPoll, err
+		return JobPoll, err
 	case busy:
 		return min(rest, time.Since(started)), nil
 	}

@@ -1,4 +1,4 @@
-package jobs
+package jobs_test
 
 import (
 	"context"
@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/jobs"
 )
 
 // jobFake is a database with one job. Each message has one delivery, and the handlers alternate.
@@ -101,11 +101,41 @@ func newJobFake(messages int64) *jobFake {
 	}
 }
 
-func newTestJobs(f *jobFake, leading func() bool) (jobs *Runner, ready *int) {
-	ready = new(int)
-	return NewRunner(Config{
-		Store: f, Leading: leading, Ready: func() { *ready++ }, Registerer: prometheus.NewRegistry(),
-	}), ready
+type testRunner struct {
+	*jobs.Runner
+	metrics *prometheus.Registry
+}
+
+func newTestJobs(store jobs.Store, leading func() bool) (r testRunner, ready *int) {
+	r.metrics, ready = prometheus.NewRegistry(), new(int)
+	r.Runner = jobs.NewRunner(jobs.Config{
+		Store: store, Leading: leading, Ready: func() { *ready++ }, Registerer: r.metrics,
+	})
+	return r, ready
+}
+
+func (r testRunner) turn(ctx context.Context) (time.Duration, error) { return jobs.Turn(ctx, r.Runner) }
+
+// metric returns the value of the gauge or counter that has these label values.
+func (r testRunner) metric(t *testing.T, name string, labels ...string) float64 {
+	t.Helper()
+	families, err := r.metrics.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, family := range families {
+		for _, m := range family.GetMetric() {
+			var values []string
+			for _, label := range m.GetLabel() {
+				values = append(values, label.GetValue())
+			}
+			if family.GetName() == name && slices.Equal(values, labels) {
+				return m.GetGauge().GetValue() + m.GetCounter().GetValue()
+			}
+		}
+	}
+	t.Fatalf("there is no metric %s%v", name, labels)
+	return 0
 }
 
 func yes() bool { return true }
@@ -120,19 +150,19 @@ func upTo(n int64) []int64 {
 
 func TestJobsMoveEverythingOnce(t *testing.T) {
 	f := newJobFake(1234)
-	jobs, ready := newTestJobs(f, yes)
+	r, ready := newTestJobs(f, yes)
 	for range 4 {
-		_, _ = jobs.turn(t.Context())
+		_, _ = r.turn(t.Context())
 	}
 	if f.job.Status != inbox.JobEnded || !slices.Equal(f.moved, upTo(1234)) ||
 		!slices.Equal(f.pages, []int{500, 500, 234}) || *ready != 3 {
 		t.Errorf("the job is %+v after pages of %v; Ready was called %d times", f.job, f.pages, *ready)
 	}
-	if n := testutil.ToFloat64(jobs.deliveries.WithLabelValues("retry", "moved")); n != 1234 {
+	if n := r.metric(t, "inboxd_job_deliveries_total", "retry", "moved"); n != 1234 {
 		t.Errorf("%v deliveries were counted", n)
 	}
-	if n := testutil.ToFloat64(jobs.running); n != 0 || len(jobs.working) != 0 {
-		t.Errorf("%v jobs are running, %d remembered", n, len(jobs.working))
+	if n := r.metric(t, "inboxd_jobs"); n != 0 || jobs.Selections(r.Runner) != 0 {
+		t.Errorf("%v jobs are running, %d remembered", n, jobs.Selections(r.Runner))
 	}
 }
 
@@ -148,15 +178,15 @@ func TestJobsOnlyWhileLeading(t *testing.T) { synctest.Test(t, jobsOnlyWhileLead
 
 func jobsOnlyWhileLeading(t *testing.T) {
 	f, started := newJobFake(1000), time.Now()
-	jobs, _ := newTestJobs(f, func() bool { return time.Since(started).Truncate(2*time.Second) == 10*time.Second })
-	jobs.cfg.Store = slowJobs{f}
-	go func() { _ = jobs.Run(t.Context()) }()
+	leading := func() bool { return time.Since(started).Truncate(2*time.Second) == 10*time.Second }
+	r, _ := newTestJobs(slowJobs{f}, leading)
+	go func() { _ = r.Run(t.Context()) }()
 	time.Sleep(time.Minute)
 	synctest.Wait()
-	if !slices.Equal(f.pages, []int{500}) || len(jobs.working) != 0 {
+	if !slices.Equal(f.pages, []int{500}) || jobs.Selections(r.Runner) != 0 {
 		t.Errorf("pages of %v, want one: while it led", f.pages)
 	}
-	if n := testutil.ToFloat64(jobs.running); n != 0 {
+	if n := r.metric(t, "inboxd_jobs"); n != 0 {
 		t.Errorf("%v jobs are running at one that doesn't lead", n)
 	}
 }
@@ -166,20 +196,20 @@ func TestJobsLeaveRoom(t *testing.T) {
 	f := newJobFake(20)
 	f.handler = func(id int64) int64 { return 1 + id%2 }
 	f.room = map[int64]int{1: 3, 2: 500}
-	jobs, _ := newTestJobs(f, yes)
-	_, _ = jobs.turn(t.Context()) // 1, 2 … 7: three of handler 1; then its fourth has no room
+	r, _ := newTestJobs(f, yes)
+	_, _ = r.turn(t.Context()) // 1, 2 … 7: three of handler 1; then its fourth has no room
 	f.room[1] = 0
-	if rest, _ := jobs.turn(t.Context()); rest != roomPoll {
+	if rest, _ := r.turn(t.Context()); rest != jobs.RoomPoll {
 		// Message 9 belongs to handler 2, but message 8 comes first.
-		t.Errorf("without room it rests for %s, want %s", rest, roomPoll)
+		t.Errorf("without room it rests for %s, want %s", rest, jobs.RoomPoll)
 	}
 	f.room[1] = -2
-	_, _ = jobs.turn(t.Context())
+	_, _ = r.turn(t.Context())
 	if !slices.Equal(f.pages, []int{7}) {
 		t.Errorf("pages of %v, want one of 7", f.pages)
 	}
 	f.room[1] = 500
-	_, _ = jobs.turn(t.Context())
+	_, _ = r.turn(t.Context())
 	if f.job.Status != inbox.JobEnded || !slices.Equal(f.moved, upTo(20)) || f.selects != 1 {
 		t.Errorf("the job is %+v, %d selections", f.job, f.selects)
 	}
@@ -187,8 +217,8 @@ func TestJobsLeaveRoom(t *testing.T) {
 	// A job that ends deliveries needs no free capacity, and can unblock other deliveries.
 	f = newJobFake(20)
 	f.job.Action, f.room[1] = inbox.JobDiscard, 0
-	jobs, ready := newTestJobs(f, yes)
-	_, _ = jobs.turn(t.Context())
+	r, ready := newTestJobs(f, yes)
+	_, _ = r.turn(t.Context())
 	if f.job.Status != inbox.JobEnded || *ready != 1 {
 		t.Errorf("the discard is %+v; Ready was called %d times", f.job, *ready)
 	}
@@ -197,15 +227,15 @@ func TestJobsLeaveRoom(t *testing.T) {
 func TestJobsKeepPace(t *testing.T) {
 	f := newJobFake(10)
 	f.job.Pace = 4
-	jobs, _ := newTestJobs(f, yes)
-	_, _ = jobs.turn(t.Context())
-	f.job.Wait = roomPoll
-	if rest, _ := jobs.turn(t.Context()); rest != roomPoll {
+	r, _ := newTestJobs(f, yes)
+	_, _ = r.turn(t.Context())
+	f.job.Wait = jobs.RoomPoll
+	if rest, _ := r.turn(t.Context()); rest != jobs.RoomPoll {
 		t.Errorf("it rests for %s, want until the pace allows more", rest)
 	}
 	f.job.Wait = 0
-	_, _ = jobs.turn(t.Context())
-	_, _ = jobs.turn(t.Context())
+	_, _ = r.turn(t.Context())
+	_, _ = r.turn(t.Context())
 	if !slices.Equal(f.pages, []int{4, 4, 2}) || f.selects != 1 {
 		t.Errorf("pages of %v from %d selections", f.pages, f.selects)
 	}
@@ -215,15 +245,15 @@ func TestJobsKeepPace(t *testing.T) {
 func TestJobsSkipWhatIsRefused(t *testing.T) {
 	f := newJobFake(1000)
 	f.refused = 700
-	jobs, _ := newTestJobs(f, yes)
+	r, _ := newTestJobs(f, yes)
 	for range 100 {
-		_, _ = jobs.turn(t.Context())
+		_, _ = r.turn(t.Context())
 	}
 	want := slices.DeleteFunc(upTo(1000), func(id int64) bool { return id == 700 })
 	if f.job.Status != inbox.JobEnded || !slices.Equal(f.moved, want) || f.job.Error == "" {
 		t.Errorf("the job is %+v, %d were moved", f.job, len(f.moved))
 	}
-	if n := testutil.ToFloat64(jobs.deliveries.WithLabelValues("retry", "skipped")); n != 1 {
+	if n := r.metric(t, "inboxd_job_deliveries_total", "retry", "skipped"); n != 1 {
 		t.Errorf("%v were counted as skipped", n)
 	}
 }
@@ -231,16 +261,16 @@ func TestJobsSkipWhatIsRefused(t *testing.T) {
 func TestJobsOutlastTheDatabase(t *testing.T) {
 	f := newJobFake(1000)
 	f.err = inbox.ErrUnavailable
-	jobs, _ := newTestJobs(f, yes)
+	r, _ := newTestJobs(f, yes)
 	for range 20 {
-		if rest, _ := jobs.turn(t.Context()); rest != jobPoll {
+		if rest, _ := r.turn(t.Context()); rest != jobs.JobPoll {
 			t.Fatalf("without a database it rests for %s", rest)
 		}
 	}
 	// A commit with an unknown outcome did succeed, as the job's row shows.
 	f.err, f.job.Cursor = nil, 100
 	for range 20 {
-		_, _ = jobs.turn(t.Context())
+		_, _ = r.turn(t.Context())
 	}
 	if f.job.Status != inbox.JobEnded || !slices.Equal(f.moved, upTo(1000)[100:]) {
 		t.Errorf("the job is %+v, %d were moved", f.job, len(f.moved))
@@ -250,8 +280,8 @@ func TestJobsOutlastTheDatabase(t *testing.T) {
 func TestJobsFailWhatTheyCantRead(t *testing.T) {
 	f := newJobFake(10)
 	f.job.Broken = true
-	jobs, _ := newTestJobs(f, yes)
-	_, _ = jobs.turn(t.Context())
+	r, _ := newTestJobs(f, yes)
+	_, _ = r.turn(t.Context())
 	if f.job.Status != inbox.JobFailed || f.job.Error == "" || len(f.moved) != 0 {
 		t.Errorf("the job is %+v", f.job)
 	}
@@ -260,10 +290,10 @@ func TestJobsFailWhatTheyCantRead(t *testing.T) {
 func TestJobsEndWithTheirContext(t *testing.T) {
 	f := newJobFake(10)
 	f.err = errors.New("not now")
-	jobs, _ := newTestJobs(f, yes)
+	r, _ := newTestJobs(f, yes)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := jobs.Run(ctx); err != nil {
+	if err := r.Run(ctx); err != nil {
 		t.Errorf("Run = %v", err)
 	}
 }
