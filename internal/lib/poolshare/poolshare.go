@@ -16,8 +16,8 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 )
 
-// longestTurn is how long a task's statement or transaction keeps the next task waiting.
-const longestTurn = 50 * time.Millisecond
+// LongestTurn is how long a task's statement or transaction keeps the next task waiting.
+const LongestTurn = 50 * time.Millisecond
 
 // Share is a user's part of a pool. Its methods are those of the pool.
 type Share struct {
@@ -40,9 +40,12 @@ func (s *Share) Limited(n int) *Share {
 // Pool returns the whole pool.
 func (s *Share) Pool() *pgxpool.Pool { return s.pool }
 
-// enter waits until the caller may take a connection, and returns the function to call after its use. It also returns
-// when ctx is done; the pool then refuses the caller.
-func (s *Share) enter(ctx context.Context) (leave func()) {
+// InUse returns the number of slots that are taken. s must be a result of Limited.
+func (s *Share) InUse() int { return len(s.limits[0]) }
+
+// Enter waits until the caller may take a connection, and returns the function to call after its use. It also returns
+// when ctx is done; the pool then refuses the caller. The methods that use a connection call it themselves.
+func (s *Share) Enter(ctx context.Context) (leave func()) {
 	taken := 0
 	for taken < len(s.limits) && take(ctx, s.limits[taken]) {
 		taken++
@@ -50,7 +53,7 @@ func (s *Share) enter(ctx context.Context) (leave func()) {
 	endTurn := func() {}
 	if periodic.InTask(ctx) && take(ctx, s.turn) {
 		free := func() { <-s.turn }
-		timer := time.AfterFunc(longestTurn, free)
+		timer := time.AfterFunc(LongestTurn, free)
 		endTurn = func() {
 			if timer.Stop() {
 				free()
@@ -76,7 +79,7 @@ func take(ctx context.Context, semaphore chan<- struct{}) bool {
 
 // Acquire returns a connection, and the function that releases it.
 func (s *Share) Acquire(ctx context.Context) (conn *pgx.Conn, release func(), err error) {
-	leave := s.enter(ctx)
+	leave := s.Enter(ctx)
 	acquired, err := s.pool.Acquire(ctx)
 	if err != nil {
 		leave()
@@ -87,13 +90,13 @@ func (s *Share) Acquire(ctx context.Context) (conn *pgx.Conn, release func(), er
 
 // Exec runs a statement.
 func (s *Share) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
-	defer s.enter(ctx)()
+	defer s.Enter(ctx)()
 	return s.pool.Exec(ctx, sql, args...)
 }
 
 // Query uses a connection until the rows are read or closed.
 func (s *Share) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
-	leave := s.enter(ctx)
+	leave := s.Enter(ctx)
 	found, err := s.pool.Query(ctx, sql, args...)
 	if err != nil {
 		leave()
@@ -103,19 +106,19 @@ func (s *Share) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, e
 
 // QueryRow uses a connection until the row is scanned.
 func (s *Share) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
-	leave := s.enter(ctx)
+	leave := s.Enter(ctx)
 	return row{s.pool.QueryRow(ctx, sql, args...), leave}
 }
 
 // SendBatch uses a connection until the results are closed.
 func (s *Share) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResults {
-	leave := s.enter(ctx)
+	leave := s.Enter(ctx)
 	return results{s.pool.SendBatch(ctx, batch), leave}
 }
 
 // BeginTx uses a connection until the transaction ends.
 func (s *Share) BeginTx(ctx context.Context, options pgx.TxOptions) (pgx.Tx, error) {
-	leave := s.enter(ctx)
+	leave := s.Enter(ctx)
 	tx, err := s.pool.BeginTx(ctx, options)
 	if err != nil {
 		leave()

@@ -1,4 +1,4 @@
-package poolshare
+package poolshare_test
 
 import (
 	"context"
@@ -9,18 +9,16 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/poolshare"
 )
-
-// InUse returns the number of slots that are taken.
-func (s *Share) InUse() int { return len(s.limits[0]) }
 
 func TestAFullShareLeavesTheOthersAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		whole := New(nil)
+		whole := poolshare.New(nil)
 		full, other := whole.Limited(1), whole.Limited(1)
-		leave, entered := full.enter(t.Context()), false
-		go func() { full.enter(t.Context())(); entered = true }()
-		other.enter(t.Context())()
+		leave, entered := full.Enter(t.Context()), false
+		go func() { full.Enter(t.Context())(); entered = true }()
+		other.Enter(t.Context())()
 		if synctest.Wait(); entered {
 			t.Error("a share of one has two users")
 		}
@@ -33,19 +31,19 @@ func TestAFullShareLeavesTheOthersAlone(t *testing.T) {
 
 func TestTasksTakeTurns(t *testing.T) {
 	for takes, want := range map[time.Duration]time.Duration{
-		time.Millisecond: time.Millisecond, time.Hour: longestTurn,
+		time.Millisecond: time.Millisecond, time.Hour: poolshare.LongestTurn,
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			share, began, waits := New(nil), time.Now(), make(chan time.Duration)
+			share, began, waits := poolshare.New(nil), time.Now(), make(chan time.Duration)
 			task := periodic.Task{Every: 24 * time.Hour, Do: func(ctx context.Context) error {
-				defer share.enter(ctx)()
+				defer share.Enter(ctx)()
 				waits <- time.Since(began)
 				periodic.Sleep(ctx, takes)
 				return nil
 			}}
 			defer periodic.Start(t.Context(), zerolog.Nop(), task, task)()
 			<-waits
-			if share.enter(t.Context())(); time.Since(began) > 0 {
+			if share.Enter(t.Context())(); time.Since(began) > 0 {
 				t.Error("a request waits for a task")
 			}
 			if got := <-waits; got != want {
