@@ -11,6 +11,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/pulled"
 )
 
 // Worker fetches the deliveries of a pull handler from inboxd. Any number of workers can serve one handler.
@@ -79,7 +81,7 @@ func (w *Worker) Run(ctx context.Context, handle func(context.Context, *Delivery
 	concurrency := cmp.Or(w.Concurrency, 10)
 	r := &workerRun{
 		Worker: w, handle: handle, slots: make(chan struct{}, concurrency), results: make(chan result, concurrency),
-		leases: make(map[claim]context.CancelCauseFunc), leaseChanged: make(chan time.Duration, 1),
+		leases: make(map[pulled.Claim]context.CancelCauseFunc), leaseChanged: make(chan time.Duration, 1),
 	}
 	// Results are reported and leases are extended until the last call of handle has returned.
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -111,7 +113,7 @@ type workerRun struct {
 	leaseChanged chan time.Duration // the latest length of a lease that extendLeases hasn't seen yet
 
 	mu     sync.Mutex
-	leases map[claim]context.CancelCauseFunc // the claims to extend, each with the function that cancels its call
+	leases map[pulled.Claim]context.CancelCauseFunc // the claims to extend, with the functions that cancel their calls
 }
 
 // poll fetches deliveries for all free slots and starts them, until ctx is done or inboxd refuses the request.
@@ -130,8 +132,8 @@ func (r *workerRun) poll(ctx context.Context) error {
 		for ; free < maxItems && len(r.slots) < cap(r.slots); free++ {
 			r.slots <- struct{}{} // doesn't block: no other goroutine sends
 		}
-		var answer pulled
-		err := r.post(ctx, "pull", map[string]any{"max": free, "wait": pollWait.String()}, answer.decode)
+		var answer pulled.Response
+		err := r.post(ctx, "pull", map[string]any{"max": free, "wait": pollWait.String()}, answer.Decode)
 		if err == nil && (answer.LeaseSeconds < 1 || len(answer.Items) > free) {
 			err = errors.New("receiver: pull: the response is not from inboxd; check Worker.URL")
 		}
@@ -170,19 +172,19 @@ func (r *workerRun) freeSlots(n int) {
 }
 
 // process calls handle for one delivery and returns the result.
-func (r *workerRun) process(runCtx context.Context, item pulledDelivery) result {
+func (r *workerRun) process(runCtx context.Context, item pulled.Delivery) result {
 	ctx, cancel := context.WithCancelCause(runCtx)
 	defer cancel(nil)
 	r.mu.Lock()
-	r.leases[item.claim] = cancel
+	r.leases[item.Claim] = cancel
 	r.mu.Unlock()
 	timeout := cmp.Or(r.Timeout, 10*time.Minute)
 	ctx, stopTimeout := context.WithTimeout(ctx, timeout)
 	defer stopTimeout()
 	// A call that ignores its context must not keep the delivery forever.
-	defer time.AfterFunc(timeout, func() { r.stopExtending(item.claim) }).Stop()
+	defer time.AfterFunc(timeout, func() { r.stopExtending(item.Claim) }).Stop()
 
-	res := result{claim: item.claim, Result: "done"}
+	res := result{Claim: item.Claim, Result: "done"}
 	err := r.call(ctx, item)
 	if err == nil {
 		return res
@@ -200,8 +202,8 @@ func (r *workerRun) process(runCtx context.Context, item pulledDelivery) result 
 }
 
 // call verifies a delivery and calls handle. A panic fails only this delivery.
-func (r *workerRun) call(ctx context.Context, item pulledDelivery) (err error) {
-	header := item.header()
+func (r *workerRun) call(ctx context.Context, item pulled.Delivery) (err error) {
+	header := item.Header()
 	if len(r.Secrets) > 0 {
 		if err := Verify(header, item.Body, r.Secrets...); err != nil {
 			return err
@@ -268,12 +270,12 @@ func (r *workerRun) sendResults(ctx context.Context, batch []result) {
 			ErrClaimLost, len(answer.Lost), answer.Lost[0]))
 	}
 	for _, res := range batch {
-		r.stopExtending(res.claim)
+		r.stopExtending(res.Claim)
 	}
 	r.freeSlots(len(batch))
 }
 
-func (r *workerRun) stopExtending(c claim) {
+func (r *workerRun) stopExtending(c pulled.Claim) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.leases, c)
@@ -307,7 +309,7 @@ func (r *workerRun) extendLeases(ctx context.Context) {
 
 // claimBatches returns the claims to extend, divided into requests. A request may name a delivery only once, but the
 // worker can have two claims on it: a lost one whose call hasn't returned yet, and the current one.
-func (r *workerRun) claimBatches() (batches [][]claim) {
+func (r *workerRun) claimBatches() (batches [][]pulled.Claim) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var inBatch map[string]bool
@@ -322,7 +324,7 @@ func (r *workerRun) claimBatches() (batches [][]claim) {
 }
 
 // cancelLost cancels the calls whose claim was lost.
-func (r *workerRun) cancelLost(batch []claim, lost []string) {
+func (r *workerRun) cancelLost(batch []pulled.Claim, lost []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, c := range batch {

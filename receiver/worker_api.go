@@ -13,6 +13,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/pulled"
 )
 
 // This file calls the three operations for workers. It doesn't use package client, which has many more dependencies.
@@ -26,37 +28,8 @@ const (
 	maxResponse = 2 * MaxBody
 )
 
-// claim identifies a worker's claim on a delivery.
-type claim struct {
-	ID    string `json:"id"`
-	Token string `json:"claim_token"`
-}
-
-type pulled struct {
-	Items        []pulledDelivery `json:"items"`
-	LeaseSeconds int              `json:"lease_seconds"`
-}
-
-type pulledDelivery struct {
-	claim
-	Headers []struct {
-		Name  string `json:"name"`
-		Value string `json:"value"`
-		Exact []byte `json:"value_base64"`
-	} `json:"headers"`
-	Body []byte `json:"body_base64"`
-}
-
-func (d *pulledDelivery) header() http.Header {
-	header := make(http.Header, len(d.Headers))
-	for _, h := range d.Headers {
-		header.Add(h.Name, cmp.Or(string(h.Exact), h.Value))
-	}
-	return header
-}
-
 type result struct {
-	claim
+	pulled.Claim
 	Result     string `json:"result"`
 	RetryAfter string `json:"retry_after,omitempty"`
 	Reason     string `json:"reason,omitempty"`

@@ -1,9 +1,11 @@
-package receiver
+package receiver_test
 
 import (
 	"encoding/json"
 	"reflect"
 	"testing"
+
+	"github.com/inboxd/inboxd/internal/pulled"
 )
 
 func TestPollIsDecodedAsByEncodingJSON(t *testing.T) {
@@ -18,8 +20,8 @@ func TestPollIsDecodedAsByEncodingJSON(t *testing.T) {
 		"body has no end":    `{"body_base64":"YQ==`,
 	} {
 		text := []byte(`{"items":[` + items + `],"lease_seconds":30}`)
-		var got, want pulled
-		err, wantErr := got.decode(text), json.Unmarshal(text, &want)
+		var got, want pulled.Response
+		err, wantErr := got.Decode(text), json.Unmarshal(text, &want)
 		if !reflect.DeepEqual(err, wantErr) || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %+v and %v, want %+v and %v", name, got, err, want, wantErr)
 		}
