@@ -19,10 +19,8 @@ import (
 // slowRate gives a token every 1,000 s, so that the time that a test takes doesn't matter.
 const slowRate = 0.001
 
-type tenantFixture struct{ *storetest.Fixture }
-
 // sendAs stores n messages of a tenant. If assigned is false, their deliveries are from before the handler had a rate.
-func (f *tenantFixture) sendAs(t *testing.T, tenant string, n int, assigned bool) {
+func (f *fixture) sendAs(t *testing.T, tenant string, n int, assigned bool) {
 	t.Helper()
 	before := f.Value(t, `SELECT count(*) FROM inbox_key`)
 	batch := make([]inbox.Message, n)
@@ -34,7 +32,7 @@ func (f *tenantFixture) sendAs(t *testing.T, tenant string, n int, assigned bool
 }
 
 // wantTenants claims once, with a burst of three, and compares the number of claims of each tenant.
-func (f *tenantFixture) wantTenants(t *testing.T, rate float64, free int, want map[string]int) []inbox.Claim {
+func (f *fixture) wantTenants(t *testing.T, rate float64, free int, want map[string]int) []inbox.Claim {
 	t.Helper()
 	claims, _, err := f.Claim(t.Context(), storetest.Owner, storetest.NewToken(), []inbox.Want{
 		{HandlerID: f.HandlerID, Free: free, Lease: storetest.Lease, TenantRate: rate, TenantBurst: 3},
@@ -58,7 +56,7 @@ func TestTenantRate(t *testing.T) {
 	for _, burst := range []int{100, 300} {
 		t.Run(fmt.Sprint(burst), func(t *testing.T) {
 			t.Parallel()
-			f := &tenantFixture{storetest.New(t)}
+			f := newFixture(t)
 			f.sendAs(t, "loud", burst, true)
 			f.sendAs(t, "quiet", 1, true)
 			f.sendAs(t, "", 5, true)
@@ -102,7 +100,7 @@ func TestTenantRate(t *testing.T) {
 func TestTenantsTakeTurns(t *testing.T) {
 	t.Parallel()
 	for _, burst := range []int{10, 200} {
-		f := &tenantFixture{storetest.New(t)}
+		f := newFixture(t)
 		f.sendAs(t, "a", burst, true)
 		f.sendAs(t, "b", burst, true)
 		f.sendAs(t, "c", 1, true)
@@ -115,7 +113,7 @@ func TestTenantsTakeTurns(t *testing.T) {
 // TestRateAppliesToAnEarlierBacklog: an operator sets the rate during a burst.
 func TestRateAppliesToAnEarlierBacklog(t *testing.T) {
 	t.Parallel()
-	f := &tenantFixture{storetest.New(t)}
+	f := newFixture(t)
 	f.sendAs(t, "loud", 600, false)
 	f.sendAs(t, "quiet", 1, false)
 	f.wantTenants(t, slowRate, 30, map[string]int{"loud": 3})
@@ -137,7 +135,7 @@ func TestRateAppliesToAnEarlierBacklog(t *testing.T) {
 // another tenant still doesn't read the burst.
 func TestClaimOfTenantsAfterAnalyze(t *testing.T) {
 	t.Parallel()
-	f := &tenantFixture{storetest.New(t)}
+	f := newFixture(t)
 	f.sendAs(t, "a-shop-that-imports-its-catalogue.example.com", 3000, true)
 	f.Exec(t, `ANALYZE delivery`)
 	f.sendAs(t, "quiet", 1, true)
