@@ -35,7 +35,7 @@ func TestUpgradeSchema83(t *testing.T) {
 	app, received := released.NewApp(t)
 	w, i, ada := released.ServeSetup(t, "../testdata/upgrade/setup83", url, app)
 
-	released.PostOrderState(t, i, schema83Shops, 2, "north", 57) // a duplicate
+	released.RepeatOrderState(t, i, schema83Shops, 2, "north", 57)
 	released.PostOrderState(t, i, schema83Shops, 6, "north", 57)
 	for _, handler := range []string{"shops", "stripe", "revenuecat"} {
 		ada.Expect(t, 0, "inboxd handlers resume "+handler)

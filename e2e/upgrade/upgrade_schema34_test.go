@@ -90,16 +90,11 @@ func TestUpgradeSchema34(t *testing.T) {
 		i.Call(t, http.MethodGet, path, nil, &answer)
 	}
 	for _, row := range before["inbox_message"] {
-		var m struct {
-			ID     json.Number
-			Source int `json:"source_id"`
-		}
+		var m struct{ ID json.Number }
 		if err := json.Unmarshal([]byte(row), &m); err != nil {
 			t.Fatal(err)
 		}
-		if expires := m.Source == 5 || m.Source == 9; !expires { // the sources code and inboxd
-			i.Call(t, http.MethodGet, "/messages/"+m.ID.String()+"/timeline", nil, &client.Timeline{})
-		}
+		i.Call(t, http.MethodGet, "/messages/"+m.ID.String()+"/timeline", nil, &client.Timeline{})
 	}
 
 	for _, test := range []struct {

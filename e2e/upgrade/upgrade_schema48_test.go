@@ -70,11 +70,10 @@ func TestUpgradeSchema48(t *testing.T) {
 		}
 	}
 
-	// Only addresses are changed, to those of this test, and nothing may expire however old the dump is.
+	// The addresses become those of this test. The claim and the listener must last while it runs.
 	w, host := rig.WorldAt(t, url), strings.TrimPrefix(others.URL, "http://")
 	w.Exec(t, `UPDATE handler SET url = replace(url, $1, $2) WHERE format = ''`, schema48Host, host)
 	w.Exec(t, `UPDATE source SET api_key_for = replace(api_key_for, $1, $2)`, schema48Host, host)
-	w.Exec(t, released.KeepForever)
 	w.Exec(t, `UPDATE delivery SET lease_until = now() + '1 hour' WHERE status = 'PROCESSING'`)
 	w.Exec(t, `UPDATE listener SET polled_at = now() + '1 hour'`)
 	withSheet := func(cfg *gateway.Config) { cfg.Settings.ProvidersDir = eventstest.SheetsDir(t, "stripe", others.URL) }
@@ -119,7 +118,6 @@ func TestUpgradeSchema48(t *testing.T) {
 	puller.Report(t, "done", pulled)
 
 	// The transform, the format and the API key still work. The sealed URL can't be rewritten, so it is replaced.
-	w.Exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED'`)
 	wantReceived("/slim", `{"charge":"ch_4"}`)
 	i.Command(t, 0, "handlers", "change", "oncall", "--to-file", rig.TempFile(t, others.URL+"/oncall"))
 	i.Command(t, 0, "handlers", "resume", "oncall")

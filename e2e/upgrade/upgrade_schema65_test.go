@@ -47,7 +47,8 @@ const (
 // TestUpgradeSchema65 is TestUpgrade for the release whose schema is 65 and whose spool has format 1.
 func TestUpgradeSchema65(t *testing.T) {
 	t.Parallel()
-	url, _ := released.MigrateDump(t, "../testdata/upgrade/schema65.sql",
+	const dump = "../testdata/upgrade/schema65.sql"
+	url, _ := released.MigrateDump(t, dump,
 		// The earlier dumps cover these tables.
 		"breaker", "erased_message", "erasure", "gap_check", "gap_event", "gap_state", "gap_type", "handler_pace",
 		"handler_poll", "inbox_biz_key", "job", "job_delivery", "last_delivered", "listener", "outbox_state",
@@ -55,9 +56,7 @@ func TestUpgradeSchema65(t *testing.T) {
 		// These get rows only from a broker, a message without a handler, retention or a job.
 		"queue_lease", "queue_gap", "unrouted", "partition_expiry", "job_skipped")
 	spool := t.TempDir()
-	if err := os.CopyFS(spool, os.DirFS("../testdata/upgrade/spool1")); err != nil {
-		t.Fatal(err)
-	}
+	released.CopySpool(t, "../testdata/upgrade/spool1", spool, dump, rig.SecretKeys)
 	var mu sync.Mutex
 	received := map[string][]int{} // by handler
 	handlers := rig.NewDownstream(t, func(_ http.ResponseWriter, r *http.Request, body []byte) {
@@ -76,10 +75,9 @@ func TestUpgradeSchema65(t *testing.T) {
 	w.Exec(t, `UPDATE handler SET url = replace(url, $1, $2), paused = true`, schema65Handlers, handlers.URL)
 	w.Exec(t, `UPDATE handler SET delay = '1 s' WHERE delay > '0'`)
 	w.Exec(t, `UPDATE handler SET tenant_rate = 100 WHERE tenant_rate > 0`)
-	w.Exec(t, released.KeepForever)
 	w.CheckClean(t)
 	i := w.Start(t, func(cfg *gateway.Config) { cfg.Settings.Spool = "file://" + spool })
-	released.PostOrderState(t, i, "/in/shops", 2, "north", 57) // a duplicate
+	released.RepeatOrderState(t, i, "/in/shops", 2, "north", 57)
 	released.PostOrderState(t, i, "/in/shops", 8, "north", 58)
 	rig.Eventually(t, "the spool is empty", func() bool {
 		files, err := os.ReadDir(filepath.Join(spool, "requests"))

@@ -43,7 +43,7 @@ func TestUpgradeSchema73(t *testing.T) {
 	w, i, ada := released.ServeSetup(t, "../testdata/upgrade/setup73", url, app)
 	ada.Expect(t, 1, "inboxd doctor --production", "--accept no_ordering:latest", "!--accept no_as_provider:latest")
 
-	released.PostOrderState(t, i, schema73Shops, 2, "north", 57) // a duplicate
+	released.RepeatOrderState(t, i, schema73Shops, 2, "north", 57)
 	released.PostOrderState(t, i, schema73Shops, 6, "north", 57)
 	ada.Expect(t, 0, "inboxd sources change chargebee --enabled")
 	ada.Expect(t, 0, "inboxd quarantine verify --refused-for source_disabled")

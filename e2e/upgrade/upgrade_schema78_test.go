@@ -46,7 +46,7 @@ func TestUpgradeSchema78(t *testing.T) {
 	w, i, ada := released.ServeSetup(t, "../testdata/upgrade/setup78", url, app)
 	ada.Expect(t, 1, "inboxd doctor --production", "--accept no_ordering:latest", "!--accept no_as_provider:latest")
 
-	released.PostOrderState(t, i, schema78Shops, 2, "north", 57) // a duplicate
+	released.RepeatOrderState(t, i, schema78Shops, 2, "north", 57)
 	released.PostOrderState(t, i, schema78Shops, 6, "north", 57)
 	ada.Expect(t, 0, "inboxd quarantine verify --source own")
 	for _, handler := range []string{"shops", "down", "own", "latest"} {

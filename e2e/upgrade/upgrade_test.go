@@ -38,7 +38,6 @@ func TestUpgrade(t *testing.T) {
 	books := rig.NewDownstream(t, nil)
 	w := rig.WorldAt(t, url)
 	w.Exec(t, `UPDATE handler SET url = replace(url, $1, $2)`, upgradeHandlers, books.URL)
-	w.Exec(t, released.KeepForever)
 	i := w.Start(t)
 	w.CheckClean(t)
 

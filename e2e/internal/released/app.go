@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/providers"
@@ -51,10 +52,21 @@ func NewApp(t *testing.T) (url string, received func() map[string][]int) {
 	}
 }
 
-// PostOrderState sends state n as the shops did in the dumps from schema 65 on.
+// PostOrderState sends a state n that is newer than those in the dumps.
 func PostOrderState(t *testing.T, i *rig.Instance, path string, n int, shop string, order int) {
 	t.Helper()
-	body := fmt.Appendf(nil, `{"id": %d, "n": %d, "date_modified_gmt": "2026-12-27T12:00:%02d"}`, order, n, n)
+	postOrderState(t, i, path, n, shop, order, time.Now().UTC().Format("2006-01-02T15:04:05"))
+}
+
+// RepeatOrderState sends a duplicate of state n, with the body that it has in the dumps from schema 65 on.
+func RepeatOrderState(t *testing.T, i *rig.Instance, path string, n int, shop string, order int) {
+	t.Helper()
+	postOrderState(t, i, path, n, shop, order, fmt.Sprintf("2026-12-27T12:00:%02d", n))
+}
+
+func postOrderState(t *testing.T, i *rig.Instance, path string, n int, shop string, order int, modified string) {
+	t.Helper()
+	body := fmt.Appendf(nil, `{"id": %d, "n": %d, "date_modified_gmt": %q}`, order, n, modified)
 	mac := hmac.New(sha256.New, []byte(secret))
 	mac.Write(body)
 	header := http.Header{"Content-Type": {"application/json"}}

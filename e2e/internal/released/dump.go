@@ -14,9 +14,6 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// KeepForever turns retention off, so that nothing expires however old a dump is.
-const KeepForever = `UPDATE source SET message_days = 0, outcome_days = 0, key_days = 0`
-
 // tableRows returns each row of each table as JSON, but for goose's own and the partitions of others.
 func tableRows(t *testing.T, pool *pgxpool.Pool) map[string][]string {
 	t.Helper()

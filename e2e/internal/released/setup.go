@@ -34,7 +34,6 @@ func ServeSetup(t *testing.T, files, url, app string) (*rig.World, *rig.Instance
 	w := rig.WorldAt(t, url)
 	w.Exec(t, moveBacklogs, setupApp, app)
 	w.Exec(t, `UPDATE handler SET url = replace(url, $1, $2)`, setupApp, app)
-	w.Exec(t, KeepForever)
 	w.CheckClean(t)
 
 	addresses := rig.FreeAddresses(t, 2)
@@ -49,7 +48,7 @@ func ServeSetup(t *testing.T, files, url, app string) (*rig.World, *rig.Instance
 	ada.Expect(t, 1, "inboxd setup --env-file state/env", "127.0.0.1:29432", "inboxd spool adopt")
 	ada.Expect(t, 0, "inboxd spool adopt --env-file state/env")
 	ada.Expect(t, 0, "inboxd setup --env-file state/env", "kept in", "!created in", "!written to", "!can't decrypt")
-	startInBackground(t, ada, "inboxd serve --env-file state/env --quarantine-age 1000000h") // however old the dump is
+	startInBackground(t, ada, "inboxd serve --env-file state/env")
 	rig.Eventually(t, "the instance is ready, and the spool is empty", func() bool {
 		files, err := os.ReadDir(filepath.Join(folder, "state/spool/requests"))
 		return err == nil && len(files) == 0 && i.Probe("/readyz") == http.StatusOK
@@ -64,24 +63,44 @@ func ServeSetup(t *testing.T, files, url, app string) (*rig.World, *rig.Instance
 	return w, i, ada
 }
 
-// copySetup copies the files of setup with their private modes, which git doesn't keep. In the settings and the
-// profile, it replaces paths and addresses.
+// copySetup copies the folder setupN, which belongs to schemaN.sql. In the settings and the profile, it replaces paths
+// and addresses.
 func copySetup(t *testing.T, from, to string, moved *strings.Replacer) {
 	t.Helper()
-	err := fs.WalkDir(os.DirFS(from), ".", func(path string, entry fs.DirEntry, err error) error {
-		if err != nil {
-			return err
+	const spool = "state/spool/"
+	files := readFiles(t, from)
+	for name, content := range files {
+		if !strings.HasPrefix(name, spool) {
+			writePrivate(t, filepath.Join(to, name), []byte(moved.Replace(string(content))))
 		}
-		if entry.IsDir() {
-			return os.MkdirAll(filepath.Join(to, path), 0o700)
+	}
+	dump := filepath.Join(filepath.Dir(from), "schema"+strings.TrimPrefix(filepath.Base(from), "setup")+".sql")
+	CopySpool(t, filepath.Join(from, spool), filepath.Join(to, spool), dump, string(files["state/secret-keys"]))
+}
+
+// readFiles returns the files below a folder, by their paths in it.
+func readFiles(t *testing.T, folder string) map[string][]byte {
+	t.Helper()
+	files := map[string][]byte{}
+	err := fs.WalkDir(os.DirFS(folder), ".", func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			files[path] = rig.ReadFile(t, filepath.Join(folder, path))
 		}
-		content := rig.ReadFile(t, filepath.Join(from, path))
-		if !strings.Contains(path, "/spool/") {
-			content = []byte(moved.Replace(string(content)))
-		}
-		return os.WriteFile(filepath.Join(to, path), content, 0o600)
+		return err
 	})
 	if err != nil {
+		t.Fatal(err)
+	}
+	return files
+}
+
+// writePrivate writes a file with the modes that inboxd gives it, which git doesn't keep.
+func writePrivate(t *testing.T, path string, content []byte) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, content, 0o600); err != nil {
 		t.Fatal(err)
 	}
 }

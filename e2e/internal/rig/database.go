@@ -93,7 +93,8 @@ func (w *World) CopyTo(t *testing.T, url string) {
 	}
 }
 
-// RestoreDump makes the database at url be the one that was dumped.
+// RestoreDump makes the database at url be the one that was dumped. It moves the dump's times to the day before
+// yesterday, so that no test depends on the dump's age.
 func RestoreDump(t *testing.T, url, file string) {
 	t.Helper()
 	dump, err := os.ReadFile(file)
@@ -106,7 +107,7 @@ func RestoreDump(t *testing.T, url, file string) {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close(context.WithoutCancel(t.Context())) }()
-	statements := "DROP SCHEMA public CASCADE; CREATE SCHEMA public; " + string(dump)
+	statements := "DROP SCHEMA public CASCADE; CREATE SCHEMA public; " + ShiftOf(t, file).Text(string(dump))
 	var hasLZ4 bool
 	const lz4 = `SELECT 'lz4' = ANY (enumvals) FROM pg_settings WHERE name = 'default_toast_compression'`
 	if err := conn.QueryRow(t.Context(), lz4).Scan(&hasLZ4); err != nil {
