@@ -20,6 +20,9 @@ import (
 // secret signs the shops' events, and is the password or token of the other sources.
 const secret = "k7Qw2mZx9Lp4Vb8Rt5Ny"
 
+// StripeSecret signs the events of the source stripe in the dump of schema 87.
+const StripeSecret = "whsec_" + secret
+
 // NewApp starts the app behind all handlers. received returns the events' numbers, by path and shop.
 func NewApp(t *testing.T) (url string, received func() map[string][]int) {
 	var mu sync.Mutex

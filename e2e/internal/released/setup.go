@@ -1,6 +1,7 @@
 package released
 
 import (
+	"fmt"
 	"io/fs"
 	"net/http"
 	"os"
@@ -34,6 +35,9 @@ func ServeSetup(t *testing.T, files, url, app string) (*rig.World, *rig.Instance
 	w := rig.WorldAt(t, url)
 	w.Exec(t, moveBacklogs, setupApp, app)
 	w.Exec(t, `UPDATE handler SET url = replace(url, $1, $2)`, setupApp, app)
+	database := w.Pool.Config().ConnConfig
+	w.Exec(t, `UPDATE hold_alarm SET address = $1 WHERE address = '127.0.0.1:29432/postgres'`,
+		fmt.Sprintf("%s:%d/%s", database.Host, database.Port, database.Database))
 	w.CheckClean(t)
 
 	addresses := rig.FreeAddresses(t, 2)
