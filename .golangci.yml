@@ -103,6 +103,7 @@ linters:
             - github.com/inboxd/inboxd/e2e/chaos/internal/judge$
             - github.com/inboxd/inboxd/internal/lib/devpg$ # finds PostgreSQL's programs
             - github.com/inboxd/inboxd/internal/lib/loopback$
+            - github.com/inboxd/inboxd/internal/testing/installed$
           deny:
             - pkg: github.com/inboxd/inboxd
               desc: these tests use inboxd only through its command line and HTTP
@@ -206,7 +207,12 @@ linters:
 
         test-support:
           list-mode: lax
-          files: ["$all", "!$test", "!${base-path}/e2e/internal/**", "!${base-path}/internal/testing/**"]
+          files:
+            - "$all"
+            - "!$test"
+            - "!${base-path}/e2e/internal/**"
+            - "!${base-path}/internal/testing/**"
+            - "!${base-path}/queue/rabbit/rabbittest/**"
           deny:
             - pkg: github.com/inboxd/inboxd/internal/testing/
               desc: only tests import their support

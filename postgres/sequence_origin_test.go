@@ -18,6 +18,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/devpg"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
@@ -214,9 +215,7 @@ func TestNumbersAreNeverReused(t *testing.T) {
 			h.moveTo(t, h.server.URL(""))
 		}, 1},
 		{"dump that is restored into the same database", nil, func(t *testing.T, h *history) {
-			if _, err := exec.LookPath("pg_dump"); err != nil && os.Getenv("CI") == "" {
-				t.Skip("pg_dump isn't installed") // the PostgreSQL that the tests download has no client programs
-			}
+			installed.Program(t, "pg_dump")
 			dump, err := exec.CommandContext(t.Context(), "pg_dump", "-Fc", "--dbname", h.server.URL("")).Output()
 			must(t, err)
 			h.deliver(t)

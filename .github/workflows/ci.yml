@@ -32,7 +32,7 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$PWD"
-      - run: CI='' go test ./... # with CI set, a test would require its optional programs
+      - run: go test ./...
 
   checks:
     runs-on: ubuntu-24.04

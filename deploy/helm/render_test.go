@@ -16,6 +16,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // object has the fields of Kubernetes resources that the tests read.
@@ -165,10 +167,7 @@ func (all objects) named(t *testing.T, kind, name string) *object {
 // tool returns a command for a program that the tests need.
 func tool(t *testing.T, name string, args ...string) *exec.Cmd {
 	t.Helper()
-	if _, err := exec.LookPath(name); err != nil && os.Getenv("CI") == "" {
-		// Only the chart needs this program. In CI, the command fails instead.
-		t.Skipf("%s is not installed; see CONTRIBUTING.md", name)
-	}
+	installed.Program(t, name)
 	return exec.CommandContext(t.Context(), name, args...)
 }
 

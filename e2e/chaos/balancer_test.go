@@ -8,7 +8,6 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/chaos/internal/checker"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // TestBalancerLogsSimultaneousFailures: an instance ends many requests at once, as it does when it is killed. HAProxy
@@ -99,9 +99,7 @@ func TestDroppedLogLineFailsTheRun(t *testing.T) {
 // message, and then closes the connection without a response.
 func startTestBalancer(t *testing.T, dir string, hold func(number int)) *cluster {
 	t.Helper()
-	if _, err := exec.LookPath("haproxy"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("this test needs HAProxy") // only outside CI: go test must pass without set-up
-	}
+	installed.Program(t, "haproxy")
 	instance := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if number, err := strconv.Atoi(r.Header.Get("Chaos-Message")); err == nil { // health checks have no number
 			hold(number)

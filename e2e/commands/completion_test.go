@@ -4,7 +4,6 @@ package commands_test
 
 import (
 	"bytes"
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/program"
 )
 
@@ -90,11 +90,7 @@ cd /; complete -C 'inboxd sources create x --secret-file et'`,
 	} {
 		t.Run(shell, func(t *testing.T) {
 			t.Parallel()
-			path, err := exec.LookPath(shell)
-			if errors.Is(err, exec.ErrNotFound) && os.Getenv("CI") == "" {
-				// Developers need not install every shell. In CI a missing one fails the test.
-				t.Skip("there is no " + shell)
-			}
+			path := installed.Program(t, shell)
 			dir := t.TempDir()
 			script := filepath.Join(dir, "script")
 			var out bytes.Buffer

@@ -15,6 +15,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/receiver"
 )
 
@@ -83,8 +84,8 @@ func TestDeliveryAsCurlCommand(t *testing.T) {
 		})
 		delivery := found.Deliveries[0].ID
 		for _, shell := range shells {
-			if _, err := exec.LookPath(shell[0]); err != nil && os.Getenv("CI") == "" {
-				continue // a developer needn't have them all
+			if installed.LeftOut(shell[0]) {
+				continue
 			}
 			command := i.Command(t, 0, "deliveries", "request", delivery, "--to", desk.URL+"/a'b?c={d,e}&f=$g")
 			for line := range strings.Lines(command) {

@@ -8,7 +8,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net/http"
-	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -20,6 +19,7 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 var (
@@ -51,10 +51,7 @@ func dumpedTablesWith(t *testing.T, w *rig.World, text string) (tables []string)
 // TestErasure spreads a marked text over the database as real traffic does, erases it, and searches a dump and the log.
 func TestErasure(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("pg_dump"); err != nil && os.Getenv("CI") == "" {
-		// The PostgreSQL that the tests download has no client programs. CI installs them.
-		t.Skip("pg_dump isn't installed")
-	}
+	installed.Program(t, "pg_dump")
 	const marked = "ada.lovelace@example.com"
 	var log bytes.Buffer
 	w := rig.NewWorld(t)

@@ -6,7 +6,6 @@ import (
 	"bufio"
 	"encoding/json"
 	"net/http"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -14,15 +13,13 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // startApps runs the apps of testdata/apps with the secrets, by provider. It returns their URL, and their output.
 func startApps(t *testing.T, secrets map[string]string) (url string, accepted *rig.LockedBuffer) {
 	t.Helper()
-	if _, err := os.Stat("../testdata/apps/node_modules"); err != nil && os.Getenv("CI") == "" {
-		// Developers need not download the vendors' libraries. In CI their absence fails the test.
-		t.Skip("run npm ci in e2e/testdata/apps")
-	}
+	installed.File(t, "../testdata/apps/node_modules", "run npm ci in e2e/testdata/apps")
 	argument, _ := json.Marshal(secrets)
 	cmd := exec.CommandContext(t.Context(), "node", "../testdata/apps/apps.mjs", string(argument))
 	accepted = &rig.LockedBuffer{}

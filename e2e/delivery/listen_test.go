@@ -21,6 +21,7 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/program"
 	"github.com/inboxd/inboxd/receiver"
 )
@@ -309,10 +310,7 @@ type tmux struct {
 
 func startTmux(t *testing.T, d rig.Developer, command string) tmux {
 	t.Helper()
-	if _, err := exec.LookPath("tmux"); err != nil && os.Getenv("CI") == "" {
-		// Developers need not install tmux. In CI a missing one fails the test.
-		t.Skip("tmux isn't installed")
-	}
+	installed.Program(t, "tmux")
 	dir, err := os.MkdirTemp("", "tmux") //nolint:usetesting // a socket's path must be short
 	if err != nil {
 		t.Fatal(err)

@@ -7,13 +7,13 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // adminScenes belong to the guides on alerts, access, secrets and backups.
@@ -156,9 +156,7 @@ func checkOnlyThirdSecretWorks(t *testing.T, r *reader) {
 }
 
 func mountBackupDisks(t *testing.T, r *reader) {
-	if _, err := exec.LookPath("pg_dump"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("pg_dump isn't installed") // only outside CI, where a developer may lack the client programs
-	}
+	installed.Program(t, "pg_dump")
 	r.replace("/mnt/vault", t.TempDir())
 	r.replace("/mnt/backups", t.TempDir())
 	r.run(t, "echo "+secondShopSecret+" | inboxd sources secrets add shop --secret-file -")

@@ -4,11 +4,11 @@ package manual_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // splitScenes belong to the guide that splits a source. The package e2e/split repeats its move under load and faults.
@@ -22,9 +22,7 @@ var splitScenes = scenes{
 // copySplitFiles creates the databases and the certificate, and changes to a folder with the files of deploy/haproxy.
 func copySplitFiles(t *testing.T, r *reader) {
 	needHAProxy(t)
-	if _, err := exec.LookPath("socat"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("socat isn't installed") // only outside CI, where go test must pass without set-up
-	}
+	installed.Program(t, "socat")
 	rehearseTLS(t, r)
 	for _, host := range []string{"db-a", "db-b", "db-c"} {
 		r.replace("postgres://inboxd@"+host+"/inboxd", "'"+r.databases.empty(t)+"'")

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -18,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // startScenes belong to the README, the tutorial and the checklist.
@@ -51,9 +50,9 @@ var startScenes = scenes{
 }
 
 func needHAProxy(t *testing.T) {
-	if _, err := exec.LookPath("haproxy"); (err != nil || runtime.GOOS != "linux") && os.Getenv("CI") == "" {
-		// Only outside CI: go test must pass without set-up, and Go ignores SSL_CERT_FILE on macOS.
-		t.Skip("this test needs HAProxy, and Linux for SSL_CERT_FILE")
+	installed.Program(t, "haproxy")
+	if runtime.GOOS != "linux" {
+		installed.Missing(t, "this test needs Linux, because Go ignores SSL_CERT_FILE on macOS")
 	}
 }
 

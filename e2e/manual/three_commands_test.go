@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
@@ -34,10 +35,7 @@ type syncApp struct {
 
 func newSyncApp(t *testing.T) *syncApp {
 	t.Helper()
-	if _, err := os.Stat("../testdata/apps/node_modules"); err != nil && os.Getenv("CI") == "" {
-		// Developers need not download the vendors' libraries. In CI their absence fails the test.
-		t.Skip("run npm ci in e2e/testdata/apps")
-	}
+	installed.File(t, "../testdata/apps/node_modules", "run npm ci in e2e/testdata/apps")
 	a := &syncApp{World: rig.NewWorld(t), address: rig.FreeAddresses(t, 1)[0]}
 	a.start(t, 0)
 	return a

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/vector"
 )
@@ -123,8 +124,6 @@ func githubSamples(t *testing.T) (samples []sample) {
 // readInstalled reads a file of a vendor's package. Developers need not download it, but CI must have it.
 func readInstalled(t *testing.T, file string) []byte {
 	t.Helper()
-	if _, err := os.Stat(file); err != nil && os.Getenv("CI") == "" {
-		t.Skip("run npm ci in e2e/testdata/apps, and go mod download in providers/oracles")
-	}
+	installed.File(t, file, "run npm ci in e2e/testdata/apps, and go mod download in providers/oracles")
 	return rig.ReadFile(t, file)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/vector"
 )
@@ -104,9 +105,7 @@ func (c objectCase) published(t *testing.T) map[string]any {
 // readInstalled reads a file of a vendor's package. Developers need not download it, but CI must have it.
 func readInstalled(t *testing.T, file string) []byte {
 	t.Helper()
-	if _, err := os.Stat(file); err != nil && os.Getenv("CI") == "" {
-		t.Skip("run npm ci in e2e/testdata/apps, and go mod download in providers/oracles")
-	}
+	installed.File(t, file, "run npm ci in e2e/testdata/apps, and go mod download in providers/oracles")
 	return rig.ReadFile(t, file)
 }
 

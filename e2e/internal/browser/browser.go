@@ -21,6 +21,7 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/background"
 	"github.com/inboxd/inboxd/internal/lib/loopback"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 	"github.com/inboxd/inboxd/program"
 )
@@ -66,15 +67,15 @@ func Run(t *testing.T, subject string) {
 	headless, _ := exec.LookPath("chromium-headless-shell")
 	chromium, err := exec.LookPath(cmp.Or(os.Getenv("CHROMIUM"), headless, "chromium"))
 	if err != nil {
-		missing(t, "install Chromium, or name its program in CHROMIUM")
+		installed.Missing(t, "install Chromium, or name its program in CHROMIUM")
 	}
 	for _, needed := range []string{"node", "zsh", "fish"} { // commands of the pages are pasted into the shells
 		if _, err := exec.LookPath(needed); err != nil {
-			missing(t, needed+" isn't installed")
+			installed.Missing(t, needed+" isn't installed")
 		}
 	}
 	if _, err := os.Stat(console + "/node_modules"); err != nil {
-		missing(t, "run npm ci in the folder console")
+		installed.Missing(t, "run npm ci in the folder console")
 	}
 	worlds := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		listen, err := loopback.Free()
@@ -129,13 +130,4 @@ func filesOf(t *testing.T, subject string) (files []string) {
 		t.Fatalf("console/test has no file %s.test.mjs", cmp.Or(*only, "*"))
 	}
 	return files
-}
-
-// missing skips the test if a program isn't installed. In CI it fails the test.
-func missing(t *testing.T, what string) {
-	t.Helper()
-	if os.Getenv("CI") != "" {
-		t.Fatal(what)
-	}
-	t.Skip(what)
 }

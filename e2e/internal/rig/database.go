@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // ShiftClock sets the database's clock forward, or back; to it, the instances' are off by as much the other way.
@@ -84,9 +86,7 @@ func (w *World) Dump(t *testing.T) string {
 // CopyTo restores a dump of the world's database into the empty database at url.
 func (w *World) CopyTo(t *testing.T, url string) {
 	t.Helper()
-	if _, err := exec.LookPath("pg_dump"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("pg_dump isn't installed") // only outside CI, where a developer may lack the client programs
-	}
+	installed.Program(t, "pg_dump")
 	const script = `pg_dump --format=custom --dbname="$0" | pg_restore --dbname="$1"`
 	if out, err := exec.CommandContext(t.Context(), "sh", "-c", script, w.URL, url).CombinedOutput(); err != nil {
 		t.Fatalf("copy the database: %v: %s", err, out)

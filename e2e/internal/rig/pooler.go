@@ -14,19 +14,15 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // StartPooler runs PgBouncer in transaction mode in front of a server, and returns the database's URL there. Each of
 // overrides is a line of its configuration.
 func StartPooler(t *testing.T, databaseURL string, overrides ...string) string {
 	t.Helper()
-	program, err := exec.LookPath("pgbouncer")
-	if err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skipf("PgBouncer is not installed: %v", err)
-	}
+	program := installed.Program(t, "pgbouncer")
 	server, err := pgconn.ParseConfig(databaseURL)
 	if err != nil {
 		t.Fatal(err)

@@ -1,19 +1,19 @@
 package shell_test
 
 import (
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
 
 	"github.com/inboxd/inboxd/internal/lib/shell"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 func TestShellsReadQuotedText(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"sh", "zsh", "fish"} {
-		if _, err := exec.LookPath(name); err != nil && os.Getenv("CI") == "" {
-			continue // a developer needn't have them all
+		if installed.LeftOut(name) {
+			continue
 		}
 		for _, word := range []string{
 			"order.paid", "it's", "$HOME *", `a\`, `a\'; echo b #`, "=sh", "%self", `a\b`, `a\\b`, `a\\\`, `\0047`, "",

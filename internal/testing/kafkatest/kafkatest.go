@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/inboxd/inboxd/internal/lib/loopback"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 const (
@@ -63,11 +64,7 @@ func New(t testing.TB) *Broker {
 func get(t testing.TB, from func() (*Broker, error)) *Broker {
 	t.Helper()
 	if jars, _ := filepath.Glob(filepath.Join(os.Getenv("TEST_KAFKA"), "kafka_*.jar")); len(jars) == 0 {
-		const missing = "Apache Kafka is missing: set TEST_KAFKA as CONTRIBUTING.md says"
-		if os.Getenv("CI") != "" {
-			t.Fatal(missing)
-		}
-		t.Skip(missing) // developers need not install the broker
+		installed.Missing(t, "Apache Kafka is missing: set TEST_KAFKA as CONTRIBUTING.md says")
 	}
 	b, err := from()
 	check(t, err)

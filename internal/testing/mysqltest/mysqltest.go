@@ -29,6 +29,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/inboxd/inboxd/internal/lib/loopback"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // Server is a kind of database server that tests can start.
@@ -67,8 +68,8 @@ type DB struct {
 func (s Server) New(t testing.TB) *DB {
 	t.Helper()
 	server, err := s.start()
-	if errors.Is(err, errMissing) && os.Getenv("CI") == "" {
-		t.Skipf("%s is not installed; see CONTRIBUTING.md", s.Name)
+	if errors.Is(err, errMissing) {
+		installed.Missing(t, s.Name+" isn't installed; see CONTRIBUTING.md")
 	}
 	if err != nil {
 		t.Fatalf("mysqltest: %v", err)

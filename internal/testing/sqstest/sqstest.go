@@ -26,6 +26,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/loopback"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // The made-up identity of all tests.
@@ -74,13 +75,7 @@ func Moto(t testing.TB) *Server { return get(t, "TEST_MOTO", moto) }
 
 func get(t testing.TB, variable string, from func() (*Server, error)) *Server {
 	t.Helper()
-	if _, err := os.Stat(os.Getenv(variable)); err != nil {
-		missing := "the server for SQS is missing: set " + variable + " as CONTRIBUTING.md says"
-		if os.Getenv("CI") != "" {
-			t.Fatal(missing)
-		}
-		t.Skip(missing) // developers need not install it
-	}
+	installed.File(t, os.Getenv(variable), "the server for SQS is missing: set "+variable+" as CONTRIBUTING.md says")
 	s, err := from()
 	check(t, err)
 	return s

@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/internal/lib/loopback"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // The server's administrator. A client certificate signed by Server.CA can replace the password.
@@ -61,10 +62,7 @@ func program4() string { return os.Getenv("TEST_RABBITMQ4") + "/lib/rabbitmq/sbi
 func Shared4(t testing.TB) *Server {
 	t.Helper()
 	skipIfShort(t)
-	if _, err := os.Stat(program4()); err != nil && os.Getenv("CI") == "" {
-		// Developers need not install a second broker. In CI a missing one fails the test below.
-		t.Skip("RabbitMQ 4 is missing: set TEST_RABBITMQ4 as CONTRIBUTING.md says")
-	}
+	installed.File(t, program4(), "RabbitMQ 4 is missing: set TEST_RABBITMQ4 as CONTRIBUTING.md says")
 	s, err := shared4()
 	if err != nil {
 		t.Fatalf("rabbittest: %v", err)
@@ -98,10 +96,7 @@ func skipIfShort(t testing.TB) {
 func get(t testing.TB, from func() (*Server, error)) *Server {
 	t.Helper()
 	skipIfShort(t)
-	// Developers need not install the server. In CI a missing one fails the test.
-	if _, err := os.Stat(debian); err != nil && os.Getenv("CI") == "" {
-		t.Skip("RabbitMQ is missing: apt-get install --no-install-recommends rabbitmq-server")
-	}
+	installed.File(t, debian, "RabbitMQ is missing: apt-get install --no-install-recommends rabbitmq-server")
 	s, err := from()
 	if err != nil {
 		t.Fatalf("rabbittest: %v", err)
