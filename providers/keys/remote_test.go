@@ -39,7 +39,11 @@ type site struct {
 func newSite(t *testing.T, answer http.HandlerFunc) *site {
 	t.Helper()
 	s := &site{answer: answer}
-	root := authority("Public", ecKey())
+	// TLS checks its certificates by the real clock, and the Remote checks others by the test's.
+	root := issue(&x509.Certificate{
+		Subject: pkix.Name{CommonName: "Public"}, IsCA: true, KeyUsage: x509.KeyUsageCertSign,
+		NotBefore: time.Unix(0, 0), NotAfter: time.Date(9999, 12, 31, 0, 0, 0, 0, time.UTC),
+	}, ecKey(), nil, nil)
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.fetches.Add(1)
 		s.mu.Lock()
@@ -195,7 +199,9 @@ func TestRefreshKeepsNobodyWaiting(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, publish("max-age=600", "a"))
 	finder := s.jwks(t, keysURL)
-	find(t, finder, "a", nil)
+	if find(t, finder, "a", nil); t.Failed() {
+		return // no request would arrive below
+	}
 
 	arrived, release := make(chan struct{}), make(chan struct{})
 	s.becomes(func(w http.ResponseWriter, r *http.Request) {
@@ -295,7 +301,7 @@ func TestGuarded(t *testing.T) {
 
 	guarded := keys.NewRemote(keys.RemoteConfig{Dial: egress.New(egress.Policy{}).DialContext})
 	t.Cleanup(guarded.Close)
-	finder, err := guarded.JWKS("https://169.254.169.254/latest/meta-data")
+	finder, err := guarded.JWKS("https://0.0.0.0:1/jwks") // no policy allows it, and it leads to this machine
 	if err != nil {
 		t.Fatal(err)
 	}
