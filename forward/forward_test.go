@@ -3,6 +3,7 @@ package forward
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"crypto/tls"
@@ -802,6 +803,10 @@ func TestForwardNoConnection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	policyAlone := func(_ context.Context, _, address string) (net.Conn, error) {
+		host, _, _ := net.SplitHostPort(address)
+		return nil, cmp.Or(egress.New(egress.Policy{}).CheckHost(host), errors.New("the policy allows it"))
+	}
 	long := strings.Repeat("日", 500) + "\x00\xff"
 	for _, tc := range []struct {
 		name, url string
@@ -814,13 +819,19 @@ func TestForwardNoConnection(t *testing.T) {
 			"dial " + closed + ": connection refused",
 		},
 		{
-			"metadata", "http://169.254.169.254/latest?QUERY", nil, inbox.ClassRefused,
+			"metadata", "http://169.254.169.254/latest?QUERY", policyAlone, inbox.ClassRefused,
 			"the egress rules don't allow 169.254.169.254: metadata services, link-local, multicast and reserved addresses " +
 				"are never allowed",
 		},
 		{
-			"metadata as IPv6", "http://[::ffff:a9fe:a9fe]/?QUERY", nil, inbox.ClassRefused,
+			"metadata as IPv6", "http://[::ffff:a9fe:a9fe]/?QUERY", policyAlone, inbox.ClassRefused,
 			"the egress rules don't allow 169.254.169.254: metadata services, link-local, multicast and reserved addresses " +
+				"are never allowed",
+		},
+		{
+			// No policy allows this address, and it leads to this machine.
+			"the default dialer", fmt.Sprintf("http://0.0.0.0:%d/?QUERY", free.Port()), nil, inbox.ClassRefused,
+			"the egress rules don't allow 0.0.0.0: metadata services, link-local, multicast and reserved addresses " +
 				"are never allowed",
 		},
 		{"denied by the operator", "http://" + closed + "/?QUERY", egress.New(egress.Policy{

@@ -166,7 +166,7 @@ func TestCredentialsThroughTheGateway(t *testing.T) {
 			"credentials": map[string]any{"tls": map[string]any{"certificate": "x", "key": key}},
 		},
 		"credentials.oauth2.token_url": {"credentials": map[string]any{
-			"oauth2": map[string]any{"token_url": "http://169.254.169.254/", "client_id": "x", "client_secret": "x"},
+			"oauth2": map[string]any{"token_url": "http://0.0.0.0:1/", "client_id": "x", "client_secret": "x"},
 		}},
 		"credentials: must be given again": {"url": g.URL + "/elsewhere"},
 	} {

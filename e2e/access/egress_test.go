@@ -17,9 +17,9 @@ import (
 	"github.com/inboxd/inboxd/program"
 )
 
-// TestNoWayToMetadata tries to register handlers at addresses that they must not have, in every spelling, and to
-// get there by a name and by redirects.
-func TestNoWayToMetadata(t *testing.T) {
+// TestNoWayToDeniedAddresses tries to register handlers at addresses that they must not have, and to get there by a
+// name and by redirects. All of them lead to this machine. The tests of api try the others, where nothing can dial.
+func TestNoWayToDeniedAddresses(t *testing.T) {
 	t.Parallel()
 	var reached atomic.Int64
 	count := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { reached.Add(1) })
@@ -33,18 +33,15 @@ func TestNoWayToMetadata(t *testing.T) {
 
 	w := rig.NewWorld(t)
 	i := w.Start(t, func(c *gateway.Config) {
-		c.Settings.EgressDeny = []string{"127.0.0.1", "127.0.0.2/32", "::1", "10.0.0.0/8", "*.internal"}
+		c.Settings.EgressDeny = []string{"127.0.0.1", "127.0.0.2/32", "::1", "127.9.0.0/16", "*.localhost"}
 	})
 	rig.RegisterShop(t, i)
 	api := rig.Operators{URL: i.Admin, Token: i.Token}
 	rig.RegisterHandler(t, i, "redirecting", redirecting.URL, map[string]any{"max_retry_count": 0})
 
 	for _, host := range []string{
-		"169.254.169.254", "2852039166", "0xa9fea9fe", "025177524776", "0251.0376.0251.0376", "0xa9.0xfe.0xa9.0xfe",
-		"169.16689662", "169.254.169.254.", "[::ffff:169.254.169.254]", "[::ffff:a9fe:a9fe]", "[::a9fe:a9fe]",
-		"[64:ff9b::a9fe:a9fe]", "[64:ff9b:1::a9fe:a9fe]", "[2002:a9fe:a9fe::1]", "[2001:0:a9fe:a9fe::f5f6:fdfc]",
-		"[fd00:ec2::254]", "[fe80::1%25eth0]", "0.0.0.0", "0", "[::]", "127.0.0.2", "0x7f.2", "2130706434", "127.2",
-		"[::ffff:127.0.0.2]", "[::1]", "10.1.2.3", "[64:ff9b::10.1.2.3]", "metadata.google.internal",
+		"0.0.0.0", "0", "[::]", "127.0.0.2", "0x7f.2", "2130706434", "127.2", "[::ffff:127.0.0.2]", "[::1]", "127.9.2.3",
+		"books.localhost",
 	} {
 		for _, try := range []struct{ method, path, name string }{
 			{http.MethodPost, "/handlers", "x"}, {http.MethodPatch, "/handlers/redirecting", ""},
@@ -55,7 +52,7 @@ func TestNoWayToMetadata(t *testing.T) {
 			}
 			_, err := api.Call(t.Context(), try.method, try.path, body, nil)
 			if err == nil || !strings.Contains(err.Error(), "the egress rules don't allow") {
-				t.Errorf("%s %s with %s = %v, want a refusal by the egress rules", try.method, try.path, host, err)
+				t.Fatalf("%s %s with %s = %v, want a refusal by the egress rules", try.method, try.path, host, err)
 			}
 		}
 	}

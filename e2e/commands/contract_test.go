@@ -70,7 +70,7 @@ func TestContractOfEveryOperation(t *testing.T) {
 	books := `{"name": "books", "url": "` + taker.URL + `", "sources": ["*"], "message_types": ["paid", ""]}`
 	w.Must(t, 201, "CreateHandler", "/handlers", books)
 	w.Must(t, 409, "CreateHandler", "/handlers", books)
-	w.Must(t, 422, "CreateHandler", "/handlers", `{"name": "bad", "url": "http://169.254.169.254/", "sources": ["shop"]}`)
+	w.Must(t, 422, "CreateHandler", "/handlers", `{"name": "bad", "url": "http://0.0.0.0:1/", "sources": ["shop"]}`)
 	w.Must(t, 201, "CreateHandler", "/handlers", `{"name": "pot", "url": "`+refuser.URL+
 		`", "sources": ["shop"], "permanent_statuses": [418],
 		"transform": "{'count': body.n}",

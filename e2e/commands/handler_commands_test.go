@@ -40,7 +40,7 @@ func TestHandlerCommands(t *testing.T) {
 		t.Errorf("handlers create shows no secret but %q", secret)
 	}
 	i.Command(t, rig.ExitConflict, create...)
-	i.Command(t, rig.ExitUsage, "handlers", "create", "other", "--to", "http://169.254.169.254/", "--source", "*")
+	i.Command(t, rig.ExitUsage, "handlers", "create", "other", "--to", "http://0.0.0.0:1/", "--source", "*")
 	if h := show("get", "books"); len(h.MessageTypes) != 2 || h.PermanentStatuses[0] != 410 || h.Paused {
 		t.Errorf("handlers get = %+v", h)
 	}

@@ -65,5 +65,6 @@ func run(m *testing.M, parallel int) {
 	for _, name := range []string{"TRACES_EXPORTER", "EXPORTER_OTLP_ENDPOINT", "EXPORTER_OTLP_TRACES_ENDPOINT"} {
 		_ = os.Unsetenv("OTEL_" + name)
 	}
+	_ = os.Setenv("AWS_EC2_METADATA_DISABLED", "true") // nor ask a cloud for the machine's role
 	m.Run()
 }

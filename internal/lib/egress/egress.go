@@ -71,11 +71,14 @@ type Policy struct {
 type Dialer struct {
 	policy Policy
 	dialer net.Dialer
+	// dial makes every connection. Tests wrap it, so that they stay on loopback even if a check is broken.
+	dial func(dialer *net.Dialer, ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // New returns a Dialer.
 func New(p Policy) *Dialer {
-	return &Dialer{policy: p, dialer: net.Dialer{Timeout: connectTimeout, Resolver: p.Resolver}}
+	dialer := net.Dialer{Timeout: connectTimeout, Resolver: p.Resolver}
+	return &Dialer{policy: p, dialer: dialer, dial: (*net.Dialer).DialContext}
 }
 
 // DialContext connects like net.Dialer, with a timeout of 10 seconds. If a name has several addresses, it skips the
@@ -106,7 +109,7 @@ func (d *Dialer) DialContext(ctx context.Context, network, address string) (net.
 		}
 		return d.checkAddr(ap.Addr(), named)
 	}
-	return dialer.DialContext(ctx, network, address)
+	return d.dial(&dialer, ctx, network, address)
 }
 
 // CheckHost returns an error that matches ErrDenied if DialContext would always refuse the host. That is the case for

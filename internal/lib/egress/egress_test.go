@@ -17,7 +17,7 @@ import (
 
 func TestDeniedAddresses(t *testing.T) {
 	t.Parallel()
-	d := egress.New(egress.Policy{Deny: rules(t,
+	d := egress.NewOnLoopback(t, egress.Policy{Deny: rules(t,
 		"10.1.0.0/16", "::ffff:10.2.0.0/112",
 		"2001:db8:5::7/48", // host bits are ignored
 	)})
@@ -110,7 +110,7 @@ func rules(t *testing.T, entries ...string) egress.Rules {
 // TestDial makes real connections: allowed addresses are reached, and denied addresses are not.
 func TestDial(t *testing.T) {
 	t.Parallel()
-	conn, err := egress.New(egress.Policy{}).DialContext(t.Context(), "tcp", listen(t).Addr().String())
+	conn, err := egress.NewOnLoopback(t, egress.Policy{}).DialContext(t.Context(), "tcp", listen(t).Addr().String())
 	if err != nil {
 		t.Fatalf("loopback, which is allowed by default: %v", err)
 	}
@@ -118,7 +118,7 @@ func TestDial(t *testing.T) {
 
 	ln := listen(t)
 	_, port, _ := net.SplitHostPort(ln.Addr().String())
-	d := egress.New(egress.Policy{Deny: rules(t, "127.0.0.0/8")})
+	d := egress.NewOnLoopback(t, egress.Policy{Deny: rules(t, "127.0.0.0/8")})
 	for _, host := range []string{"127.0.0.1", "127.9.9.9", "::ffff:127.0.0.1", "::ffff:7f00:1", "0.0.0.0", "::"} {
 		_, err := d.DialContext(t.Context(), "tcp", net.JoinHostPort(host, port))
 		if !errors.Is(err, egress.ErrDenied) {
@@ -151,8 +151,15 @@ func TestSpellings(t *testing.T) {
 		"2130706433", "0x7f000001", "017700000001", "0177.0.0.1", "0x7f.1", "127.1", "127.0.1", "127.0.0.1.", "0",
 		"localhost", "localhost.",
 	}
+	// The system's resolver would ask a name server. So check that it is never given a notation that it understands.
+	for _, host := range spellings {
+		numeric := strings.Trim(host, "0123456789abcdefABCDEFx.") == ""
+		if err := egress.New(egress.Policy{}).CheckHost(host); numeric && !errors.Is(err, egress.ErrDenied) {
+			t.Errorf("CheckHost(%s) = %v, want ErrDenied", host, err)
+		}
+	}
 	resolvers := map[string]*net.Resolver{
-		"system":    nil,
+		"none":      nil,
 		"unknown":   fakeDNS(func() []netip.Addr { return nil }),
 		"metadata":  fakeDNS(func() []netip.Addr { return []netip.Addr{netip.MustParseAddr("169.254.169.254")} }),
 		"metadata6": fakeDNS(func() []netip.Addr { return []netip.Addr{netip.MustParseAddr("fd00:ec2::254")} }),
@@ -161,7 +168,7 @@ func TestSpellings(t *testing.T) {
 	for name, resolver := range resolvers {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			d := egress.New(egress.Policy{Deny: deny, Resolver: resolver})
+			d := egress.NewOnLoopback(t, egress.Policy{Deny: deny, Resolver: resolver})
 			for _, host := range spellings {
 				ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 				conn, err := d.DialContext(ctx, "tcp", net.JoinHostPort(host, port))
@@ -192,7 +199,7 @@ func TestRebinding(t *testing.T) {
 	_, port, _ := net.SplitHostPort(ln.Addr().String())
 
 	var turned atomic.Bool
-	d := egress.New(egress.Policy{Resolver: fakeDNS(func() []netip.Addr {
+	d := egress.NewOnLoopback(t, egress.Policy{Resolver: fakeDNS(func() []netip.Addr {
 		if turned.Load() {
 			return []netip.Addr{netip.MustParseAddr("169.254.169.254")}
 		}
@@ -218,7 +225,7 @@ func TestSeveralAddresses(t *testing.T) {
 	t.Parallel()
 	ln := listen(t)
 	_, port, _ := net.SplitHostPort(ln.Addr().String())
-	d := egress.New(egress.Policy{Resolver: fakeDNS(func() []netip.Addr {
+	d := egress.NewOnLoopback(t, egress.Policy{Resolver: fakeDNS(func() []netip.Addr {
 		return []netip.Addr{netip.MustParseAddr("169.254.169.254"), netip.MustParseAddr("127.0.0.1")}
 	})})
 	conn, err := d.DialContext(t.Context(), "tcp", "both.test:"+port)

@@ -79,14 +79,14 @@ func (d *Dialer) dialProxy(ctx context.Context, network, host, port string, name
 func (d *Dialer) connect(ctx context.Context, addr netip.Addr, addrPort string) (_ net.Conn, err error) {
 	address := net.JoinHostPort(addr.String(), addrPort)
 	if d.policy.Direct.has(addr) {
-		return d.dialer.DialContext(ctx, "tcp", address)
+		return d.dial(&d.dialer, ctx, "tcp", address)
 	}
 	proxy := d.policy.Proxy
 	port := proxy.Port()
 	if port == "" {
 		port = map[string]string{"http": "80", "https": "443"}[proxy.Scheme]
 	}
-	conn, err := d.dialer.DialContext(ctx, "tcp", net.JoinHostPort(proxy.Hostname(), port))
+	conn, err := d.dial(&d.dialer, ctx, "tcp", net.JoinHostPort(proxy.Hostname(), port))
 	if err != nil {
 		return nil, &ProxyError{Err: err}
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/loopback"
 )
 
-// proxy accepts CONNECT and records the requested addresses.
+// proxy accepts CONNECT and records the requested addresses. It connects only to loopback.
 type proxy struct {
 	*httptest.Server
 	asked  chan string
@@ -32,6 +32,10 @@ func newProxy(t *testing.T, encrypted bool) *proxy {
 		p.asked <- r.Method + " " + r.Host + " " + r.Header.Get("Proxy-Authorization")
 		if status := p.status.Load(); status != 0 {
 			http.Error(w, "SECRET of the proxy", int(status))
+			return
+		}
+		if asked, _ := netip.ParseAddrPort(r.Host); !asked.Addr().IsLoopback() {
+			w.WriteHeader(http.StatusBadGateway)
 			return
 		}
 		to, err := net.Dial("tcp", r.Host)
@@ -90,7 +94,7 @@ func TestProxy(t *testing.T) {
 		}))
 		defer handler.Close()
 		_, port, _ := net.SplitHostPort(handler.Listener.Addr().String())
-		d := egress.New(egress.Policy{
+		d := egress.NewOnLoopback(t, egress.Policy{
 			Proxy: p.url(t, "me:pass%21@"), ProxyRoots: roots, Deny: rules(t, "10.0.0.0/8"),
 			Resolver: fakeDNS(func() []netip.Addr {
 				return []netip.Addr{
@@ -124,7 +128,7 @@ func TestProxyDenied(t *testing.T) {
 	p := newProxy(t, false)
 	var addr atomic.Value
 	addr.Store("192.0.2.1")
-	d := egress.New(egress.Policy{
+	d := egress.NewOnLoopback(t, egress.Policy{
 		Proxy: p.url(t, ""), Deny: rules(t, "private", "films.example"),
 		Resolver: fakeDNS(func() []netip.Addr { return []netip.Addr{netip.MustParseAddr(addr.Load().(string))} }),
 	})
@@ -190,7 +194,7 @@ func TestProxyFails(t *testing.T) {
 				_, _ = io.WriteString(conn, tc.answer)
 			}()
 			defer func() { _ = ln.Close(); <-done }()
-			d := egress.New(egress.Policy{
+			d := egress.NewOnLoopback(t, egress.Policy{
 				Proxy: &url.URL{Scheme: "http", Host: ln.Addr().String(), User: url.UserPassword("me", "SECRET")},
 			})
 			_, err = d.DialContext(t.Context(), "tcp", "192.0.2.1:80")
@@ -204,7 +208,7 @@ func TestProxyFails(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := egress.New(egress.Policy{
+	d := egress.NewOnLoopback(t, egress.Policy{
 		Proxy: &url.URL{Scheme: "http", Host: nobody.String(), User: url.UserPassword("me", "SECRET")},
 	})
 	if _, err := d.DialContext(t.Context(), "tcp", "192.0.2.1:80"); err == nil ||
@@ -241,7 +245,7 @@ func TestDirect(t *testing.T) {
 		{"books.example", "private", "", "127.0.0.1", "deny list"},
 		{"books.example", "private", "127.0.0.2", "", "allow list"},
 	} {
-		conn, err := egress.New(egress.Policy{
+		conn, err := egress.NewOnLoopback(t, egress.Policy{
 			Proxy: p.url(t, ""), Direct: rules(t, c.direct),
 			Allow: rules(t, strings.Fields(c.allow)...), Deny: rules(t, strings.Fields(c.deny)...),
 			Resolver: fakeDNS(func() []netip.Addr { return []netip.Addr{netip.MustParseAddr("127.0.0.1")} }),
