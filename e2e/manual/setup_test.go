@@ -149,6 +149,19 @@ func TestSetupWithABucket(t *testing.T) {
 	d.Expect(t, 0, "cat state/env", "s3:", "AWS_SECRET_ACCESS_KEY=hush")
 }
 
+// The commands that setup prints work as they are, and the spool is where setup says.
+func TestSetupInAPathWithSpaces(t *testing.T) {
+	t.Parallel()
+	d := newMachine(t, rig.NewWorld(t))
+	d.Expect(t, 0, `inboxd setup --env-file 'my state + more/env' --database-url "$DB" >printed`)
+	background(t, d, `sh -c "exec $(grep 'inboxd serve --env-file' printed)"`)
+	rig.Eventually(t, "the server has written to its spool", func() bool {
+		_, err := os.Stat(d.Dir + "/my state + more/spool/sources")
+		return err == nil
+	})
+	d.Expect(t, 0, `inboxd spool status --env-file 'my state + more/env'`, "my state + more/spool")
+}
+
 func TestSetupAsks(t *testing.T) {
 	t.Setenv("INBOXD_CONFIG_DIR", t.TempDir())
 	w, file := rig.NewWorld(t), t.TempDir()+"/env"

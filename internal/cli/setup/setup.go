@@ -193,8 +193,8 @@ func (s *setup) checkSpool(ctx context.Context) error {
 	case !isFolder && s.values["AWS_ACCESS_KEY_ID"] == "":
 		s.Warn("the settings have no AWS_ACCESS_KEY_ID, so the server needs an IAM role or its own credentials file")
 	case isFolder && s.EnvFile == packageFile && !strings.HasPrefix(string(folder), packageFolder+"/"):
-		s.Warn("give the spool to the user inboxd with chown -R, and add ReadWritePaths=" + string(folder) +
-			" with `systemctl edit inboxd`")
+		s.Warn("give the spool to the user inboxd with chown -R, and add ReadWritePaths=" +
+			shell.QuoteIfNeeded(string(folder)) + " with `systemctl edit inboxd`")
 	}
 	return nil
 }
