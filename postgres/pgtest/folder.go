@@ -23,10 +23,8 @@ type folder struct{ dir string }
 // command starts. A test binary that was started in another way is its own run. Every private server needs the folder,
 // so this is also where a missing PostgreSQL is downloaded.
 var runFolder = sync.OnceValues(func() (folder, error) {
-	if os.Getenv(urlVariable) == "" {
-		if err := devpg.Provide(context.Background()); err != nil {
-			return folder{}, err
-		}
+	if err := devpg.Provide(context.Background()); err != nil {
+		return folder{}, err
 	}
 	f, err := openFolder(serversParent(), runOwner())
 	if err != nil {

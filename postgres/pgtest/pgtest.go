@@ -102,7 +102,7 @@ func removeAfter(t testing.TB, c *devpg.Cluster) {
 }
 
 // urlVariable names a server to use instead of a private one.
-const urlVariable = "TEST_DATABASE_URL"
+const urlVariable = devpg.TestURLVariable
 
 // server returns the server on which this process creates its databases, after ensuring that the template exists.
 var server = sync.OnceValues(func() (*admin, error) {
@@ -332,8 +332,6 @@ func withDatabase(admin, name string) (string, error) {
 	}
 	u.Path = "/" + name
 	// Use a long timeout, so that a test that connects only once succeeds on a busy machine.
-	query := u.Query()
-	query.Set("connect_timeout", "120")
-	u.RawQuery = query.Encode()
+	u.RawQuery = strings.TrimPrefix(u.RawQuery+"&connect_timeout=120", "&")
 	return u.String(), nil
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/lib/devpg"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // TestRunProcess isn't a test: it is one of a run's test processes, in TestRunEnds.
@@ -57,7 +58,7 @@ func TestRunEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := devpg.Provide(t.Context()); err != nil {
-		t.Fatal(err)
+		installed.Missing(t, err.Error())
 	}
 	owner := exec.Command("sleep", "600") // simulates the go command
 	if err := owner.Start(); err != nil {

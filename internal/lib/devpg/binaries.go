@@ -28,8 +28,9 @@ func (b Binaries) path(program string) string { return filepath.Join(b.Dir, prog
 
 // places are the locations to search for PostgreSQL, in order.
 type places struct {
-	lookPath func(string) (string, error) // searches PATH, also for pg_config
-	globs    []string                     // bin folders; the newest version of each glob comes first
+	lookPath   func(string) (string, error) // searches PATH, also for pg_config
+	globs      []string                     // bin folders; the newest version of each glob comes first
+	downloaded string                       // the bin folder of an earlier download; it may be empty or missing
 }
 
 // or returns p, or the default places if p is zero.
@@ -81,6 +82,9 @@ func (p places) find(ctx context.Context) ([]Binaries, error) {
 		}
 		slices.SortStableFunc(found, func(a, b string) int { return -cmp.Compare(pathVersion(a), pathVersion(b)) })
 		dirs = append(dirs, found...)
+	}
+	if p.downloaded != "" {
+		dirs = append(dirs, p.downloaded)
 	}
 	var all []Binaries
 	var problems []error

@@ -29,6 +29,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/internal/lib/loopback"
 )
 
@@ -71,11 +72,8 @@ type Options struct {
 	// URL is the user's own database. Only Ensure uses it, and then starts nothing.
 	URL string
 
-	// Mirror is the address of the Maven repository from which Ensure may download PostgreSQL; empty means
-	// Maven Central.
-	Mirror string
-
-	places places
+	places  places
+	archive archive // what Ensure may download
 }
 
 // The names inside Dir.
@@ -219,7 +217,7 @@ func (c *Cluster) URL(database string) string {
 	u := url.URL{Scheme: "postgres", User: url.User(superuser), Path: "/" + database}
 	// Include even the default port, so that PGPORT can't change it.
 	if c.port == 0 {
-		u.RawQuery = url.Values{"host": {c.dir}, "port": {strconv.Itoa(socketPort)}}.Encode()
+		u.RawQuery = dsn.Query(url.Values{"host": {c.dir}, "port": {strconv.Itoa(socketPort)}})
 		return u.String()
 	}
 	u.User = url.UserPassword(superuser, c.password)
@@ -420,6 +418,7 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 
 	tick := time.NewTicker(pollPeriod)
 	defer tick.Stop()
+	var refused error // why the latest connection failed
 	for {
 		select {
 		case <-p.exited:
@@ -427,7 +426,7 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 		case <-ctx.Done():
 			err := killTree(p.pid)
 			<-p.exited
-			return errors.Join(fmt.Errorf("start PostgreSQL: %w: %s", context.Cause(ctx), c.logTail(offset)), err)
+			return errors.Join(fmt.Errorf("start PostgreSQL: %w: %s", context.Cause(ctx), c.logTail(offset)), refused, err)
 		case <-tick.C:
 		}
 		conn, err := c.connect(ctx)
@@ -435,6 +434,9 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 			if isPermanentRefusal(err) {
 				c.proc = p
 				return errors.Join(fmt.Errorf("connect to the PostgreSQL just started: %w", err), c.stop(ctx))
+			}
+			if ctx.Err() == nil {
+				refused = err
 			}
 			continue
 		}

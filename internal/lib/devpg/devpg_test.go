@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"net/url"
 	"os"
 	"os/exec"
@@ -23,14 +24,19 @@ import (
 // throwaway is the configuration for clusters whose data need not survive a machine crash.
 var throwaway = map[string]string{"fsync": "off", "shared_buffers": "16MB"}
 
-// testDir returns a folder that the server's user can access. For root, t.TempDir is not such a folder.
+// testDir returns a folder that the server's user can access, and whose path is short enough for a socket. t.TempDir
+// promises neither. The path has a space, as a user's may.
 func testDir(t *testing.T) string {
 	t.Helper()
-	dir := t.TempDir()
-	if err := os.Chmod(filepath.Dir(dir), 0o711); err != nil {
+	parent, err := os.MkdirTemp("/tmp", "devpg test-")
+	if err != nil {
 		t.Fatal(err)
 	}
-	return resolved(filepath.Join(dir, "pg"))
+	t.Cleanup(func() { _ = os.RemoveAll(parent) })
+	if err := os.Chmod(parent, 0o711); err != nil {
+		t.Fatal(err)
+	}
+	return filepath.Join(resolved(parent), "pg")
 }
 
 // pristine is the folder of a stopped cluster, because copying it is faster than initdb. TestMain removes it.
@@ -54,8 +60,12 @@ var pristine = sync.OnceValues(func() (string, error) {
 var pristineParent string // set by pristine
 
 func TestMain(m *testing.M) {
-	if err := Provide(context.Background()); err != nil {
-		panic(err)
+	switch err := Provide(context.Background()); {
+	case errors.Is(err, ErrNotFound) && os.Getenv(TestURLVariable) != "":
+		fmt.Printf("skipped: these tests need the programs of PostgreSQL, not just %s\n", TestURLVariable)
+		return
+	case err != nil:
+		log.Fatal(err)
 	}
 	code := m.Run()
 	if pristineParent != "" {

@@ -1,21 +1,15 @@
 package devpg
 
 import (
-	"archive/tar"
-	"archive/zip"
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
+
+	"github.com/inboxd/inboxd/internal/lib/shell"
 )
 
 // fakePrograms creates a bin folder whose postgres reports the given version.
@@ -53,7 +47,7 @@ func TestFindOrder(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(root, "lib/99/bin"), 0o755); err != nil { // the client's programs alone
 		t.Fatal(err)
 	}
-	pgConfig := "#!/bin/sh\necho " + filepath.Join(root, "config/bin") + "\n"
+	pgConfig := "#!/bin/sh\necho " + shell.Quote(filepath.Join(root, "config/bin")) + "\n"
 	if err := os.WriteFile(filepath.Join(root, "path/bin/pg_config"), []byte(pgConfig), 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -122,109 +116,6 @@ func TestEnsureLocal(t *testing.T) {
 	}
 }
 
-func TestEnsureNothing(t *testing.T) {
-	t.Parallel()
-	mirror := httptest.NewServer(http.NotFoundHandler())
-	defer mirror.Close()
-	_, _, err := Ensure(t.Context(), Options{Dir: testDir(t), Mirror: mirror.URL, places: nowhere(t)})
-	if !errors.Is(err, ErrNotFound) {
-		t.Fatalf("Ensure = %v, want ErrNotFound", err)
-	}
-	for _, way := range []string{"INBOXD_DATABASE_URL", "initdb and postgres are in PATH", "download it", mirror.URL} {
-		if !strings.Contains(err.Error(), way) {
-			t.Errorf("Ensure = %v, want it to name %q", err, way)
-		}
-	}
-}
-
-// archive returns what the mirror serves: a jar with a txz that contains wrappers of the real programs.
-func archive(t *testing.T, real Binaries) []byte {
-	t.Helper()
-	var tarball bytes.Buffer
-	w := tar.NewWriter(&tarball)
-	for _, name := range []string{"pg_ctl", "initdb", "postgres"} {
-		script := fmt.Sprintf("#!/bin/sh\nexec %s \"$@\"\n", real.path(name))
-		err := w.WriteHeader(&tar.Header{Name: "bin/" + name, Mode: 0o755, Size: int64(len(script)), Typeflag: tar.TypeReg})
-		if err == nil {
-			_, err = w.Write([]byte(script))
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := w.Close(); err != nil {
-		t.Fatal(err)
-	}
-	xz := exec.Command("xz", "-c")
-	xz.Stdin = &tarball
-	compressed, err := xz.Output()
-	if err != nil {
-		t.Skipf("this test needs xz to make an archive: %v", err)
-	}
-	var jar bytes.Buffer
-	z := zip.NewWriter(&jar)
-	f, err := z.Create("postgres.txz")
-	if err == nil {
-		_, err = f.Write(compressed)
-	}
-	if err := errors.Join(err, z.Close()); err != nil {
-		t.Fatal(err)
-	}
-	return jar.Bytes()
-}
-
-// Not parallel either, because it unpacks and runs programs.
-func TestEnsureDownload(t *testing.T) {
-	real, err := Find(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	jar := archive(t, real)
-	mirror := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !strings.HasSuffix(r.URL.Path, ".jar") {
-			http.NotFound(w, r)
-			return
-		}
-		_, _ = w.Write(jar)
-	}))
-	defer mirror.Close()
-	dir := testDir(t)
-	o := Options{Dir: dir, Settings: throwaway, Mirror: mirror.URL, places: nowhere(t)}
-	url, stop, err := Ensure(t.Context(), o)
-	if err != nil {
-		t.Fatalf("Ensure = %v", err)
-	}
-	mustQuery(t, url, "SELECT 1")
-	if err := stop(t.Context()); err != nil {
-		t.Fatalf("stop = %v", err)
-	}
-	// The second time, nothing is downloaded.
-	mirror.Close()
-	_, stop, err = Ensure(t.Context(), o)
-	if err != nil {
-		t.Fatalf("the second Ensure = %v", err)
-	}
-	if err := stop(t.Context()); err != nil {
-		t.Errorf("stop = %v", err)
-	}
-}
-
-func TestEmbeddedCancelled(t *testing.T) {
-	t.Parallel()
-	ctx, cancel := context.WithCancel(t.Context())
-	release := make(chan struct{})
-	mirror := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		cancel()
-		<-release
-		w.WriteHeader(http.StatusNotFound)
-	}))
-	defer mirror.Close()
-	defer close(release)
-	if _, err := embedded(ctx, t.TempDir(), mirror.URL, func(string) {}); !errors.Is(err, context.Canceled) {
-		t.Errorf("embedded = %v, want context.Canceled", err)
-	}
-}
-
 func TestClosedParent(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root starts the server as another user")
@@ -257,35 +148,5 @@ func TestClosedParent(t *testing.T) {
 	mustQuery(t, url, "SELECT 1")
 	if text := strings.Join(said, "\n"); !strings.Contains(text, home) || !strings.Contains(text, rootData) {
 		t.Errorf("Log was told %q, want it to name %s and %s", text, home, rootData)
-	}
-}
-
-// The packages of one go test all ask for PostgreSQL at the same time.
-func TestConcurrentCallersShareADownload(t *testing.T) {
-	real, err := Find(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	jar, dir := archive(t, real), testDir(t)
-	var downloads atomic.Int64
-	mirror := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !strings.HasSuffix(r.URL.Path, ".jar") {
-			http.NotFound(w, r)
-			return
-		}
-		downloads.Add(1)
-		_, _ = w.Write(jar)
-	}))
-	defer mirror.Close()
-	var callers sync.WaitGroup
-	for range 4 {
-		callers.Go(func() {
-			if _, err := downloadOnce(t.Context(), dir, mirror.URL); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	if callers.Wait(); downloads.Load() != 1 {
-		t.Errorf("PostgreSQL was downloaded %d times, want once", downloads.Load())
 	}
 }

@@ -6,14 +6,18 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
 )
+
+// TestURLVariable names a server that tests use instead of a private one.
+const TestURLVariable = "TEST_DATABASE_URL"
 
 // Provide makes sure that Start finds PostgreSQL, in this process and its children. If the machine has none, Provide
 // downloads it into the user's cache, and adds it to PATH. It is for tests, whose processes may all call it at once.
+// If TestURLVariable is set, it downloads nothing, and returns ErrNotFound.
 func Provide(ctx context.Context) error {
-	if _, err := Find(ctx); !errors.Is(err, ErrNotFound) {
-		return err
+	_, notFound := Find(ctx)
+	if !errors.Is(notFound, ErrNotFound) || os.Getenv(TestURLVariable) != "" {
+		return notFound
 	}
 	cache, err := os.UserCacheDir()
 	if os.Geteuid() == 0 { // root's server runs as a user who can't enter root's cache
@@ -22,25 +26,9 @@ func Provide(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("choose a folder for PostgreSQL: %w", err)
 	}
-	b, err := downloadOnce(ctx, filepath.Join(cache, "inboxd-postgresql"), "")
+	b, err := download(ctx, filepath.Join(cache, "inboxd-postgresql"), archive{}, func(string) {})
 	if err != nil {
-		return fmt.Errorf("%w and can't be downloaded: %w", ErrNotFound, err)
+		return withRemedies(notFound, err, TestURLVariable)
 	}
 	return os.Setenv("PATH", os.Getenv("PATH")+string(os.PathListSeparator)+b.Dir)
-}
-
-// downloadOnce is like embedded, but waits for another process that is downloading into the folder.
-func downloadOnce(ctx context.Context, dir, mirror string) (Binaries, error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return Binaries{}, err
-	}
-	folder, err := os.Open(dir)
-	if err != nil {
-		return Binaries{}, err
-	}
-	defer folder.Close()
-	if err := syscall.Flock(int(folder.Fd()), syscall.LOCK_EX); err != nil {
-		return Binaries{}, fmt.Errorf("lock %s: %w", dir, err)
-	}
-	return embedded(ctx, dir, mirror, func(string) {})
 }

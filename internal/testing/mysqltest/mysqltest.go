@@ -63,7 +63,7 @@ type DB struct {
 	Address string // the host and port of one of TCPServers
 }
 
-// New creates an empty database, which is dropped after the test. The test is skipped outside CI if the server
+// New creates an empty database, which is dropped after the test. The test is skipped if the server
 // isn't installed.
 func (s Server) New(t testing.TB) *DB {
 	t.Helper()
