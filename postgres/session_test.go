@@ -11,6 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/devpg"
+	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"
@@ -137,7 +138,7 @@ func TestWhereverCommitsAreTurnedOff(t *testing.T) {
 	}
 	query := withSetting.Query()
 	query.Set("synchronous_commit", "off")
-	withSetting.RawQuery = query.Encode()
+	withSetting.RawQuery = dsn.Query(query)
 	f := fixtureAt(t, plain)
 	for _, place := range []struct {
 		name, where, url string
@@ -215,7 +216,7 @@ func withoutStandby(t *testing.T, end string) *fixture {
 	}
 	query := local.Query()
 	query.Set("synchronous_commit", "local")
-	local.RawQuery = query.Encode()
+	local.RawQuery = dsn.Query(query)
 	f := fixtureAt(t, local.String())
 	f.Exec(t, `ALTER SYSTEM SET synchronous_standby_names = 'nobody'`) // so that a test can change it
 	if err := errors.Join(cluster.Stop(t.Context()), cluster.Restart(t.Context())); err != nil {

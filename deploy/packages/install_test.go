@@ -33,6 +33,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/internal/lib/loopback"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 	"github.com/inboxd/inboxd/receiver"
@@ -92,7 +93,7 @@ func (s sandbox) relay(t *testing.T, db *pgtest.DB, folder string) string {
 		}
 	})
 	query.Set("host", folder)
-	u.RawQuery = query.Encode()
+	u.RawQuery = dsn.Query(query)
 	return u.String()
 }
 

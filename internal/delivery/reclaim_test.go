@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/internal/testing/pgstats"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres"
@@ -32,7 +33,7 @@ func TestReclaimBesideAnOldSnapshot(t *testing.T) {
 	}
 	query := to.Query()
 	query.Set("application_name", "reader")
-	to.RawQuery = query.Encode()
+	to.RawQuery = dsn.Query(query)
 	// reads returns how many blocks of deliveries the reader's session reads. The count is complete once the session
 	// ends.
 	reads := func(do func() error) int64 {
