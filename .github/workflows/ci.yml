@@ -19,6 +19,9 @@ concurrency:
   group: checks-${{ github.event.pull_request.number || github.run_id }}
   cancel-in-progress: true
 
+env:
+  GOCACHE: /go/build-cache
+
 jobs:
   # The README's command, on a machine with nothing but Go. It downloads PostgreSQL.
   quick:
@@ -32,6 +35,15 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$PWD"
+      - id: go
+        run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /go/pkg/mod
+            /go/build-cache
+          key: ${{ steps.go.outputs.version }}-${{ github.job }}-${{ hashFiles('**/go.sum', '.ci/run') }}
+      - run: go clean -testcache # a result from the cache says nothing about today's servers
       - run: go test ./...
 
   checks:
@@ -53,4 +65,14 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - id: go
+        run: echo "version=$(go env GOVERSION)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@v4
+        if: ${{ !inputs.long }} # its builds would exceed the space for caches
+        with:
+          path: |
+            /go/pkg/mod
+            /go/build-cache
+          key: ${{ steps.go.outputs.version }}-${{ github.job }}-${{ hashFiles('**/go.sum', '.ci/run') }}
+      - run: go clean -testcache # a result from the cache says nothing about today's servers
       - run: .ci/run ${{ inputs.long && '--long' || '' }}
