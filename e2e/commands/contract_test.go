@@ -192,7 +192,7 @@ INSERT INTO incident (source_id, handler_id, name, severity, kind, summary, affe
                       settled)
 SELECT 0, id, name, 'critical', 'handler_failing', 'It failed.', n, now(), now(), now(), true
 FROM handler, generate_series(1, 2) AS n WHERE name = 'pot'`)
-	times := "from=2026-01-01T00:00:00Z&to=2100-01-01T00:00:00Z"
+	times := "from=2001-01-01T00:00:00Z&to=2100-01-01T00:00:00Z"
 	for _, list := range []struct{ id, path, filters string }{
 		{"ListMessages", "/messages", "source=shop&handler=pot&message_type=paid&status=MANUAL_REQUIRED&" + times},
 		{"ListMessages", "/messages", ""},
@@ -235,7 +235,7 @@ FROM handler, generate_series(1, 2) AS n WHERE name = 'pot'`)
 	}
 	w.Must(t, 422, "ListMessages", "/messages?expression=body.n+%3D%3D", "")
 	w.Must(t, 200, "ListMessages", "/messages?biz_key=b&ordering_key=o&message_id=m0", "")
-	w.Must(t, 200, "ExportMessages", "/export/messages?source=shop&delivered_from=2026-01-01T00:00:00Z&text=N", "")
+	w.Must(t, 200, "ExportMessages", "/export/messages?source=shop&delivered_from=2001-01-01T00:00:00Z&text=N", "")
 	w.Must(t, 422, "ExportMessages", "/export/messages?handler="+nobody, "")
 	w.Must(t, 200, "ListAttempts", "/attempts?message="+numbers[0], "")
 	w.Must(t, 200, "ListAudit", "/audit?object=shop", "")
@@ -259,7 +259,7 @@ FROM handler, generate_series(1, 2) AS n WHERE name = 'pot'`)
 	w.Must(t, 409, "ConnectProvider", "/connect", pair)
 	w.Must(t, 200, "ListIncidents", "/incidents?state=open&source=shop", "")
 	w.Must(t, 422, "ListIncidents", "/incidents?handler="+nobody, "")
-	w.Must(t, 200, "Tail", "/tail?since=2026-01-01T00:00:00Z&source=shop&handler=books&message_type=paid&status=DONE", "")
+	w.Must(t, 200, "Tail", "/tail?since=2001-01-01T00:00:00Z&source=shop&handler=books&message_type=paid&status=DONE", "")
 
 	// One message, one delivery.
 	w.Must(t, 200, "GetMessage", "/messages/"+numbers[0], "")
@@ -312,7 +312,7 @@ FROM handler, generate_series(1, 2) AS n WHERE name = 'pot'`)
 	w.Must(t, 404, "GetQuarantined", "/quarantine/999999", "")
 	page := rig.Read[client.VerifiedList](t, w.Must(t, 200, "VerifyQuarantine", "/quarantine/verify",
 		`{"filter": {"source": "shop", "refused_for": "signature_mismatch",
-		"from": "2026-01-01T00:00:00Z", "to": "2100-01-01T00:00:00Z"}, "dry_run": true, "limit": 1, "reason": "a test", `+
+		"from": "2001-01-01T00:00:00Z", "to": "2100-01-01T00:00:00Z"}, "dry_run": true, "limit": 1, "reason": "a test", `+
 			`"note": "of the contract"}`))
 	if len(page.Items) != 1 || page.Next == nil {
 		t.Fatalf("verified %+v, want one and a next page", page)
@@ -325,7 +325,7 @@ FROM handler, generate_series(1, 2) AS n WHERE name = 'pot'`)
 	w.Must(t, 404, "DeleteQuarantined", "/quarantine/"+refused[0].ID, "")
 
 	// Listeners.
-	laptop := `{"name": "laptop", "sources": ["shop"], "since": "2026-01-01T00:00:00Z", "to": "http://localhost:3000"}`
+	laptop := `{"name": "laptop", "sources": ["shop"], "since": "2001-01-01T00:00:00Z", "to": "http://localhost:3000"}`
 	listener := rig.Read[client.CreatedListener](t, w.Must(t, 201, "CreateListener", "/listeners", laptop))
 	w.Must(t, 409, "CreateListener", "/listeners", laptop)
 	w.Must(t, 200, "ListListeners", "/listeners", "")
@@ -370,7 +370,7 @@ INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', ''
 		job = rig.Read[client.Job](t, w.Must(t, 201, "CreateJob", "/jobs",
 			`{"action": "replay", "pace": 1, "reason": "a test", "note": "of the contract",
 			"to_handler": "books", "filter": {"status": "DONE", "source": "shop", "message_type": "paid", "from": `+
-				`"2026-01-01T00:00:00Z", "to": "2100-01-01T00:00:00Z"}}`))
+				`"2001-01-01T00:00:00Z", "to": "2100-01-01T00:00:00Z"}}`))
 		w.Must(t, 200, "GetJob", "/jobs/"+job.ID, "")
 		status, _ := w.Do(t, "CancelJob", "/jobs/"+job.ID+"/cancel", nil, why)
 		return status == http.StatusOK

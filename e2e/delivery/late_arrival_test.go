@@ -30,7 +30,7 @@ func registerTimedOrders(t *testing.T, i *rig.Instance) {
 func postOrderAt(t *testing.T, i *rig.Instance, id string, at int) string {
 	t.Helper()
 	status, header, err := rig.PostShop(t.Context(), http.DefaultClient, i.Public, id,
-		fmt.Appendf(nil, `{"order": 7, "at": %d}`, 1796039995+at))
+		fmt.Appendf(nil, `{"order": 7, "at": %d}`, 1596039995+at))
 	if err != nil || status != http.StatusOK {
 		t.Fatalf("post %s = %d, %v", id, status, err)
 	}

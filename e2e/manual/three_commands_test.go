@@ -71,7 +71,7 @@ FROM pg_tables WHERE schemaname = 'stripe' AND tablename <> 'migrations'`
 func billingEvents(customer int) (events []string) {
 	add := func(kind, object string) {
 		events = append(events, fmt.Sprintf(`{"id": "evt_%d_%d", "object": "event", "type": %q, "created": %d,
-			"livemode": true, "data": {"object": %s}}`, customer, len(events), kind, 1767225600+len(events), object))
+			"livemode": true, "data": {"object": %s}}`, customer, len(events), kind, 1577836800+len(events), object))
 	}
 	subscription := func(status string) string {
 		return fmt.Sprintf(`{"id": "sub_%d", "object": "subscription", "customer": "cus_%[1]d", "status": %q, "items":

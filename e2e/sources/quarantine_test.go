@@ -374,7 +374,7 @@ func TestSubscriptionWaitsForAnOperator(t *testing.T) {
 	body := `{"Type": "SubscriptionConfirmation", "MessageId": "m1", "Token": "t1", "Message": "You have chosen to ` +
 		`subscribe",
 		"TopicArn": "arn:aws:sns:eu-central-1:123456789012:orders", "SubscribeURL": "` + link +
-		`", "Timestamp": "2026-11-30T08:00:00.000Z",
+		`", "Timestamp": "2020-11-30T08:00:00.000Z",
 		"SignatureVersion": "2", "Signature": "$signature", "SigningCertURL": ` +
 		`"https://sns.eu-central-1.amazonaws.com/trial.pem"}`
 	for _, forge := range []bool{true, false} {

@@ -138,6 +138,9 @@ func (v *Vector) result(t *testing.T, catalog *providers.Catalog, name string, s
 	if err != nil {
 		t.Fatal(err)
 	}
+	if v.Config["now"] == nil { // an event time in the future would be dropped
+		request.Now = time.Date(2027, 1, 1, 12, 0, 0, 0, time.UTC)
+	}
 	items, _ := verifier.Verify(request)
 	again, _ := verifier.Verify(request)
 	var messages []string

@@ -239,13 +239,10 @@ func sameValue(name, got, want string) bool {
 	return gotType == wantType && len(params) == 0
 }
 
-// clock gives the time of a vector without config.now.
-var clock = time.Now
-
 func (v *Vector) request() (*providers.Request, error) {
 	r := &providers.Request{
 		Method: v.Method, Path: v.Path, RawQuery: v.Query, URL: v.text("url"),
-		Header: http.Header{}, Body: v.Body, Now: clock(),
+		Header: http.Header{}, Body: v.Body, Now: time.Now(),
 	}
 	if r.URL == "" {
 		r.URL = v.text("notification_url")

@@ -1,6 +1,7 @@
 package vector_test
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -30,8 +31,9 @@ func TestVectors(t *testing.T) {
 			missing = slices.DeleteFunc(missing, func(name string) bool { return name == v.Provider })
 			t.Run(v.Provider+"/"+v.Name, func(t *testing.T) {
 				if err := v.Check(catalog); err != nil {
-					t.Errorf("%v; %s", err, v.Why)
+					t.Fatalf("%v; %s", err, v.Why)
 				}
+				checkOnOtherDates(t, catalog, v)
 			})
 		}
 	}
@@ -41,5 +43,21 @@ func TestVectors(t *testing.T) {
 	})
 	if len(missing) > 0 {
 		t.Errorf("these sheets have no vectors in testdata: %q", missing)
+	}
+}
+
+// A vector without config.now is checked by the real clock, so its verdict must be the same on any date.
+func checkOnOtherDates(t *testing.T, catalog *providers.Catalog, v vector.Vector) {
+	t.Helper()
+	own := v.Config
+	if own["now"] != nil {
+		return
+	}
+	for _, now := range []string{"2000-01-01T00:00:00Z", "2100-01-01T00:00:00Z"} {
+		v.Config = map[string]any{"now": now}
+		maps.Copy(v.Config, own)
+		if err := v.Check(catalog); err != nil {
+			t.Errorf("the vector needs config.now, because at %s: %v", now, err)
+		}
 	}
 }
