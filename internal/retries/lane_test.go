@@ -22,3 +22,29 @@ func TestAFirstRetryDoesNotWaitForAnOldBadMessage(t *testing.T) {
 		}
 	}
 }
+
+// The failed message pauses when a new one arrives. Its regular retry is due after the pause.
+func TestANewMessageWaitsForACheckInAShortOutage(t *testing.T) {
+	t.Parallel()
+	at := func(second int) time.Time { return epoch.Add(time.Duration(second) * time.Second) }
+	for name, test := range map[string]struct {
+		lastFailed int
+		passedBy   int64
+		wantHead   int64
+		wantAt     int
+	}{
+		"failing for 6 s":  {6, 0, 1, 11},
+		"failing for 42 s": {42, 0, 1, 56},
+		"failing for 45 s": {45, 0, 3, 46},
+		"already passed":   {6, 2, 3, 7},
+	} {
+		lane := retries.Lane{PassedBy: test.passedBy, Deliveries: []retries.Delivery{
+			{ID: 1, Failure: retries.Rejected, FirstFailed: at(0), LastFailed: at(test.lastFailed), Due: at(80)},
+			{ID: 3},
+		}}
+		p := lane.Plan(&retries.Handler{PassAfter: soon}, at(test.lastFailed+1))
+		if p.Head != test.wantHead || !p.At.Equal(at(test.wantAt)) {
+			t.Errorf("%s: message %d is next at %s, want %d at %ds", name, p.Head, p.At.Sub(epoch), test.wantHead, test.wantAt)
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package retries_test
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+)
+
+// TestAShortOutageKeepsTheOrder: the app answers 500 to everything for 8 to 40 s, as while its database restarts.
+// Payments arrive meanwhile, and each is refunded during the outage or soon after it. A refund may come first only if
+// the app returns between the check of its payment and the pass.
+func TestAShortOutageKeepsTheOrder(t *testing.T) { withEachPassAfter(t, testAShortOutage) }
+
+func testAShortOutage(t *testing.T, passAfter time.Duration) {
+	const payments = 30
+	swapped := 0
+	for seed := *firstSeed; seed < *firstSeed+runsPerApp; seed++ {
+		s := &scenario{random: rand.New(rand.NewPCG(seed, 5)), furtherInstances: int(seed % 2), passAfter: passAfter}
+		s.up, s.status, s.failsAfter = s.between(8*time.Second, 40*time.Second), 500, quickly
+		refunds := map[*event]*event{}
+		for key := range payments {
+			paid := &event{at: s.between(0, s.up), key: key, kind: "paid"}
+			refunded := &event{at: paid.at + s.between(time.Second, 30*time.Second), key: key, version: 1, kind: "closed"}
+			s.events, refunds[paid] = append(s.events, paid, refunded), refunded
+		}
+		s.sort()
+		w := newWorld(s, seed)
+		if o := w.runInboxd(); o.missing+o.repeats > 0 || o.afterRecovery > time.Minute {
+			t.Errorf("seed %d: %d missing, %s", seed, o.missing, o.String())
+		}
+		swapped += w.outOfOrder
+		isLastMoment := func(at time.Duration) bool { return s.up-2*quickly <= at && at < s.up }
+		for paid, refunded := range refunds {
+			if w.began[refunded] < w.began[paid] && !slices.ContainsFunc(w.runs[paid], isLastMoment) {
+				t.Errorf("seed %d: the app was back at %s, and got a refund at %s without a check of its payment",
+					seed, s.up, w.began[refunded])
+			}
+		}
+	}
+	const all = payments * runsPerApp
+	if t.Logf("%d of %d payments came after their refund", swapped, all); 100*swapped > all {
+		t.Error("want at most 1 %")
+	}
+}
+
+// TestTheWaitBehindARejectedEvent limits what the checks for a short outage cost an app that works.
+func TestTheWaitBehindARejectedEvent(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct{ from, to, most time.Duration }{
+		"a checkout just behind its invoice": {0, 4 * time.Second, 6 * time.Second},
+		"an event in the first minute":       {0, time.Minute, 15 * time.Second},
+		"an event after the second minute":   {2 * time.Minute, 10 * time.Minute, 2 * time.Second},
+	} {
+		for seed := *firstSeed; seed < *firstSeed+runsPerApp; seed++ {
+			s := &scenario{random: rand.New(rand.NewPCG(seed, 6)), passAfter: soon}
+			s.events = []*event{{kind: "paid", bad: 500}, {at: s.between(test.from, test.to), version: 1, kind: "created"}}
+			if o := newWorld(s, seed).runInboxd(); o.missing > 0 || o.behindBad > test.most {
+				t.Errorf("%s, seed %d: %d missing after a wait of %s, want at most %s",
+					name, seed, o.missing, o.behindBad, test.most)
+			}
+		}
+	}
+}
