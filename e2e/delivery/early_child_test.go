@@ -121,3 +121,23 @@ func TestParentKeyWaitsForABrokenOrder(t *testing.T) {
 		t.Error("after the replay, doctor doesn't offer the variant")
 	}
 }
+
+// TestASiblingThatIsAcceptedLate: the app rejects a checkout for 70 s, but accepts its invoice.
+func TestASiblingThatIsAcceptedLate(t *testing.T) {
+	t.Parallel()
+	var fixed atomic.Bool
+	url, _ := rig.Answers(t, func(id string) int {
+		if id == "first" && !fixed.Load() {
+			return http.StatusInternalServerError
+		}
+		return http.StatusOK
+	})
+	w, i := connectApp(t, url, "")
+	postOfSubscription(t, i, "first", "checkout.session", 0)
+	postOfSubscription(t, i, "second", "invoice", 1)
+	awaitDone(t, w, 1)
+	w.Exec(t, `UPDATE outcome SET finished_at = finished_at - interval '70 s'`)
+	fixed.Store(true)
+	awaitDone(t, w, 2)
+	restoreOrder(t, w, i, "2")
+}

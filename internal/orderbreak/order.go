@@ -45,11 +45,22 @@ func explain(older acceptance, all []acceptance) string {
 	return fmt.Sprintf("out of order: the handler had already accepted the newer message %d", newest.Message)
 }
 
-// together is the time within which a provider sends the events of one action, in any order.
-const together = 10 * time.Second
+const (
+	// together is the time within which a provider sends the events of one action, in any order.
+	together = 10 * time.Second
+
+	// briefSwap is the time within which an app accepts an event that has only waited for another of its action.
+	briefSwap = 45 * time.Second
+)
+
+// isHarmlessSwap reports whether a message needs no repeating although an older one was accepted after it. If the older
+// one took longer than briefSwap, it had failed for another reason, and may have overwritten the newer state.
+func isHarmlessSwap(older, newer acceptance) bool {
+	return areUnordered(older, newer) && older.At.Sub(newer.At) <= briefSwap
+}
 
 // areUnordered reports whether two messages are about different objects of one action, such as an invoice and its
-// checkout. An app must take those in any order, so neither needs repeating after the other.
+// checkout. An app must take those in any order.
 func areUnordered(a, b acceptance) bool {
 	return a.OwnKey != "" && b.OwnKey != "" && a.OwnKey != b.OwnKey && areTogether(a, b)
 }
@@ -70,7 +81,7 @@ func toResend(late int64, latest []acceptance) (messages []int64) {
 	newer := slices.DeleteFunc(slices.Clone(latest), func(a acceptance) bool { return compare(a, latest[0]) < 0 })
 	for i, a := range newer {
 		overwrites := func(older acceptance) bool {
-			return !areUnordered(older, a) && (a.At.Before(older.At) || slices.Contains(messages, older.Message))
+			return slices.Contains(messages, older.Message) || a.At.Before(older.At) && !isHarmlessSwap(older, a)
 		}
 		if slices.ContainsFunc(newer[:i], overwrites) {
 			messages = append(messages, a.Message)

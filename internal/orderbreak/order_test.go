@@ -59,7 +59,7 @@ func TestToResend(t *testing.T) {
 func TestEventsOfOneActionAreNotResent(t *testing.T) {
 	t.Parallel()
 	at := func(second int64) time.Time { return time.Unix(second, 0) }
-	invoice := acceptance{Message: 1, OwnKey: "in_1", EventTime: at(100), ReceivedAt: at(200), At: at(400)}
+	invoice := acceptance{Message: 1, OwnKey: "in_1", EventTime: at(100), ReceivedAt: at(200), At: at(345)}
 	for name, test := range map[string]struct {
 		newer  acceptance
 		resent bool
@@ -74,6 +74,28 @@ func TestEventsOfOneActionAreNotResent(t *testing.T) {
 		test.newer.Message, test.newer.At = 2, at(300)
 		if got := toResend(1, []acceptance{invoice, test.newer}); len(got) > 0 != test.resent {
 			t.Errorf("%s: toResend = %v", name, got)
+		}
+	}
+}
+
+// TestSiblingsThatAreAcceptedFarApart: the events of one action are about different objects, and arrive in one second.
+func TestSiblingsThatAreAcceptedFarApart(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		acceptedAt []int64 // of messages 1, 2 and so on, in seconds
+		want       []int64
+	}{
+		"a swap of 45 s":         {[]int64{50, 5}, nil},
+		"a swap of 46 s":         {[]int64{51, 5}, []int64{2}},
+		"after the replay":       {[]int64{70, 600}, nil},
+		"a third one that waits": {[]int64{70, 5, 71}, []int64{2, 3}}, // or the replay of 2 would be the next swap
+	} {
+		var all []acceptance
+		for i, second := range test.acceptedAt {
+			all = append(all, acceptance{Message: int64(i + 1), OwnKey: fmt.Sprint("object", i), At: time.Unix(second, 0)})
+		}
+		if got := toResend(1, all); !slices.Equal(got, test.want) {
+			t.Errorf("%s: toResend = %v, want %v", name, got, test.want)
 		}
 	}
 }
