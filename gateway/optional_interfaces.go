@@ -38,6 +38,7 @@ var (
 	_ optional.PayloadStore      = (*postgres.DB)(nil)
 	_ optional.PendingClaimer    = watchedDB{}
 	_ optional.PoolOwner         = (*postgres.DB)(nil)
+	_ optional.RefusalStore      = relayStates{}
 	_ optional.SecretResolver    = (*postgres.DB)(nil)
 	_ optional.SignatureAdvisor  = advisor{}
 	_ optional.SlotWatcher       = watchedDB{}

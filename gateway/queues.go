@@ -10,6 +10,7 @@ import (
 
 	"github.com/inboxd/inboxd/forward"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/relaystate"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/queue"
 	"github.com/inboxd/inboxd/queue/kafka"
@@ -44,6 +45,16 @@ func (d sqsDriver) Reader(cfg queue.Config) (queue.Reader, error) {
 func (d sqsDriver) Writer(cfg queue.Config) (queue.Writer, error) {
 	cfg.RoleEndpoints = d.roleEndpoints
 	return sqs.Driver{}.Writer(cfg)
+}
+
+// relayStates adds the queues' refusals to the states that the database stores.
+type relayStates struct {
+	*postgres.DB
+	relaystate.Refusals
+}
+
+func newRelayStates(db *postgres.DB) relayStates {
+	return relayStates{db, relaystate.NewRefusals(db.Pool())}
 }
 
 // setOwner passes the source's identity to a reader that records it. The identity stays the same if the source is

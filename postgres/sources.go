@@ -15,6 +15,7 @@ import (
 	"github.com/inboxd/inboxd/internal/asprovider"
 	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/relaystate"
 )
 
 // Sources returns all sources that are not deleted, sorted by name.
@@ -196,6 +197,9 @@ func (db *DB) changeSource(
 		args["credentials"], args["queue"], args["sealed_url"] = credentials, queue.text, queue.sealed
 		source.SecretInfo, args["secret_info"] = storeInfo(source.Secrets, source.SecretInfo, secrets, now)
 		if err := tx.QueryRow(ctx, updateSource, args).Scan(&source.UpdatedAt); err != nil {
+			return err
+		}
+		if err := relaystate.NewRefusals(tx).EndQueueRefusal(ctx, source.ID); err != nil {
 			return err
 		}
 		if err := gapcheck.AdjustToSource(ctx, tx, &before, source, now); err != nil {

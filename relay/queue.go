@@ -39,6 +39,7 @@ type reader struct {
 	notified       time.Time              // the value of since in the last notice about a problem
 	notifiedOldest int64                  // the oldest quarantined message in the last notice about them
 	countAt        time.Time              // time of the next report
+	refusal        refusal
 }
 
 func (r *Relays) openQueue(_ context.Context, source *inbox.Source) (feed, error) {
@@ -98,6 +99,7 @@ func (r *reader) read(ctx context.Context, failureTimeout time.Duration) {
 		case hasGaps:
 			r.persist(ctx, func() error { return r.reportGaps(ctx, missed) })
 		case err != nil && !quiet:
+			r.noteRefusal(ctx, err)
 			r.setProblem(ctx, err.Error())
 			r.report(ctx)
 			periodic.Sleep(ctx, queuePause)
@@ -105,7 +107,7 @@ func (r *reader) read(ctx context.Context, failureTimeout time.Duration) {
 		case len(batch) > 0:
 			r.store(ctx, batch)
 		default:
-			r.setProblem(ctx, "")
+			r.setProblem(ctx, r.refusal.cause)
 		}
 		r.report(ctx)
 		worked = time.Now()
@@ -143,6 +145,8 @@ func (r *reader) store(ctx context.Context, batch []inbox.QueueMessage) {
 		r.report(ctx)
 		periodic.Sleep(ctx, commitPause)
 	}
+	// Any instance may have seen a refusal. It ends last, so that a slow database doesn't delay the acknowledgement.
+	defer r.setRefusal(context.WithoutCancel(ctx), "")
 	// Acknowledge even during a shutdown, so that the next instance doesn't read the batch again.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTimeout)
 	defer cancel()

@@ -55,6 +55,7 @@ func (r *reader) report(ctx context.Context) {
 	if time.Now().Before(r.countAt) || ctx.Err() != nil {
 		return
 	}
+	r.syncRefusal(ctx)
 	r.countAt = time.Now().Add(queueReport)
 	ctx, cancel := context.WithTimeout(ctx, queueReport)
 	defer cancel()
@@ -63,7 +64,7 @@ func (r *reader) report(ctx context.Context) {
 	if skipped, err := r.cfg.Queues.SkippedMessages(ctx, r.source.ID); err == nil {
 		r.metrics.skipped.WithLabelValues(name).Set(float64(skipped))
 	}
-	if state.Problem == "" {
+	if !r.hasOtherProblem() { // a queue that refuses its messages can still be counted
 		state = r.count(ctx)
 	}
 	if errors.Is(ctx.Err(), context.Canceled) {

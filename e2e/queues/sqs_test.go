@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/inboxd/inboxd/client"
@@ -95,6 +96,53 @@ func TestSQSFaultsAreNamed(t *testing.T) {
 			rig.Eventually(t, "the message arrives", func() bool { return len(s.Drain(t, out)) > 0 })
 		})
 	}
+}
+
+// TestSQSRefusalByKMS: SQS needs the key only for a poll that finds a message, so the later polls succeed.
+func TestSQSRefusalByKMS(t *testing.T) {
+	t.Parallel()
+	s, w := sqstest.ElasticMQ(t), rig.NewWorld(t)
+	i, front, name := w.Start(t), s.Front(t), s.NewQueue(t, "in")
+	var refuses atomic.Bool
+	front.Set(func(w http.ResponseWriter, c sqstest.Call) bool {
+		if c.Action != "ReceiveMessage" || !refuses.Swap(false) {
+			return false
+		}
+		sqstest.Refuse(w, http.StatusBadRequest, "KMS.AccessDeniedException")
+		return true
+	})
+	refuses.Store(true)
+	i.Call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "erp", "provider": "queue", "queue": sqstest.URL(front.Endpoint, name),
+		"credentials": map[string]any{"basic": map[string]string{"username": sqstest.KeyID, "password": sqstest.Secret}},
+	}, nil)
+	isReported := func() bool {
+		return slices.ContainsFunc(i.Findings(t), func(f client.Finding) bool {
+			return f.Kind == "queue_away" && strings.Contains(f.Problem+f.Effect, "kms:Decrypt")
+		})
+	}
+	rig.Eventually(t, "a poll has come back empty", func() bool { return len(front.Calls("Receive")) > 2 })
+	if w.Count(t, `SELECT count(*) FROM queue_state WHERE problem = ''`) > 0 {
+		t.Fatal("an empty poll has ended the report")
+	}
+	rig.Eventually(t, "the source has the finding", isReported)
+
+	other := w.Start(t)
+	awaitUp := func(value string) {
+		line := `inboxd_queue_up{source="erp"} ` + value
+		rig.Eventually(t, "both instances have "+line, func() bool {
+			return strings.Contains(rig.Scrape(t, i), line) && strings.Contains(rig.Scrape(t, other), line)
+		})
+	}
+	awaitUp("0")
+	s.Put(t, name, sqstest.Message{Body: "{}"})
+	awaitUp("1")
+	rig.Eventually(t, "the stored message ends the finding", func() bool { return !isReported() })
+
+	refuses.Store(true)
+	rig.Eventually(t, "the source has the finding again", isReported)
+	i.Expect(t, 0, "sources change erp --enabled")
+	rig.Eventually(t, "the change ends the finding", func() bool { return !isReported() })
 }
 
 // TestSQSEnvelopes takes the settings from the manual. The event is sent twice, so SQS gives it two ids.

@@ -115,3 +115,20 @@ type SoleConsumerStore interface {
 type SharingReader interface {
 	NoteSoleConsumer(load func(context.Context) (bool, error), save func(context.Context, bool) error)
 }
+
+// RefusableReader is a queue.Reader whose broker can refuse the messages that it has, while polls that find none
+// succeed. So only a stored message shows that such a refusal has ended.
+type RefusableReader interface {
+	// IsRefusal reports whether an error of Next is such a refusal.
+	IsRefusal(error) bool
+}
+
+// RefusalStore extends relay.States. It keeps a source's refusal for all instances, as part of the queue's problem.
+// Without it, the next empty poll ends the report.
+type RefusalStore interface {
+	// QueueRefusal returns the cause of the refusal, or "" if there is none.
+	QueueRefusal(ctx context.Context, sourceID int64) (string, error)
+	// SaveQueueRefusal does nothing if the source has been changed since it was loaded.
+	SaveQueueRefusal(ctx context.Context, source *inbox.Source, cause string) error
+	EndQueueRefusal(ctx context.Context, sourceID int64) error
+}

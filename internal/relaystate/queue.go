@@ -14,16 +14,17 @@ import (
 const (
 	saveQueueState = `
 INSERT INTO queue_state AS q (source_id, counted_at, lag, oldest) VALUES (@source, now(), @lag, @oldest)
-ON CONFLICT (source_id) DO UPDATE SET counted_at = now(), lag = @lag, oldest = @oldest, problem = '', count_error = ''`
+ON CONFLICT (source_id) DO UPDATE
+SET counted_at = now(), lag = @lag, oldest = @oldest, problem = coalesce(` + storedRefusal + `, ''), count_error = ''`
 
 	saveQueueCountError = `
-INSERT INTO queue_state (source_id, count_error) VALUES (@source, @error)
-ON CONFLICT (source_id) DO UPDATE SET problem = '', count_error = @error`
+INSERT INTO queue_state AS q (source_id, count_error) VALUES (@source, @error)
+ON CONFLICT (source_id) DO UPDATE SET problem = coalesce(` + storedRefusal + `, ''), count_error = @error`
 
 	// saveQueueProblem ignores the problem if another instance has counted the queue recently, and so can reach it.
 	saveQueueProblem = `
 INSERT INTO queue_state AS q (source_id, problem) VALUES (@source, @problem)
-ON CONFLICT (source_id) DO UPDATE SET problem = @problem
+ON CONFLICT (source_id) DO UPDATE SET problem = concat_ws('; before that, ', @problem::text, ` + storedRefusal + `)
 WHERE q.problem <> @problem AND coalesce(q.counted_at, '-infinity') < now() - @recent::interval`
 
 	countHeld = `
@@ -47,7 +48,8 @@ const heldLimit = 100_000
 const queueRecent = 12 * time.Second
 
 // SaveQueueState stores the state of a source's queue, and returns the count of its messages in quarantine. If the
-// state has a Problem, only the problem is stored, and only if no instance has counted the queue recently.
+// state has a Problem, only the problem is stored, and only if no instance has counted the queue recently. A stored
+// refusal of the queue's messages stays part of the problem.
 func (db *DB) SaveQueueState(
 	ctx context.Context, sourceID int64, q inbox.QueueState,
 ) (held inbox.HeldMessages, err error) {

@@ -31,6 +31,7 @@ func (f *failure) Is(target error) bool { return errors.Is(f.kind, target) }
 
 var (
 	errDenied = fmt.Errorf("%w: a right is missing", queue.ErrNotSent)
+	errKMS    = fmt.Errorf("%w for the KMS key", errDenied)
 	// errInvalid means that the server has rejected the call or the entry, and that the code doesn't say why.
 	errInvalid = errors.New("the request is invalid")
 
@@ -75,7 +76,7 @@ func (c *client) explainCode(code string, status int, right string) error {
 	case strings.Contains(name, "Throttl"), name == "OverLimit", status == http.StatusTooManyRequests:
 		return fail(queue.ErrNotSent, "SQS is throttling the calls to the queue "+c.Name)
 	case strings.HasPrefix(name, "Kms"):
-		return fail(errDenied, "the KMS key of the queue "+c.Name+" can't be used. It must be enabled, and the "+
+		return fail(errKMS, "the KMS key of the queue "+c.Name+" can't be used. It must be enabled, and the "+
 			"credentials need the right kms:Decrypt, and for sending also kms:GenerateDataKey")
 	case name == "AccessDenied", name == "NotAuthorized":
 		return fail(errDenied, "the credentials lack the right sqs:"+right+" on the queue "+c.Name)

@@ -86,7 +86,9 @@ func (r *reader) poll(id *string, wait time.Duration) {
 	if err != nil && !errors.Is(err, errInvalid) {
 		r.polls.lost = append(r.polls.lost, id)
 	}
-	r.failure = err
+	if len(received) > 0 || !r.IsRefusal(r.failure) { // a concurrent poll without messages must not hide a refusal
+		r.failure = err
+	}
 	r.polls.running--
 	r.polls.adapt(len(received), total)
 	select {

@@ -70,6 +70,9 @@ func (Driver) Reader(cfg queue.Config) (queue.Reader, error) {
 
 func (r *reader) Balanced() {}
 
+// IsRefusal implements optional.RefusableReader. SQS needs the KMS key only for a poll that finds a message.
+func (r *reader) IsRefusal(err error) bool { return errors.Is(err, errKMS) }
+
 func (r *reader) Next(ctx context.Context, n int) ([]inbox.QueueMessage, error) {
 	if err := r.prepare(ctx); err != nil {
 		return nil, err
