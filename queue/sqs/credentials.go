@@ -40,8 +40,7 @@ func credentialsOf(cfg queue.Config, address sqsurl.Address) (aws.CredentialsPro
 		return invalid("url", "has an endpoint that would get the machine's role. Use an access key, or list the "+
 			"endpoint in the server's setting --sqs-role-endpoints")
 	case address.Role:
-		renewEarly := func(o *aws.CredentialsCacheOptions) { o.ExpiryWindow = renewBefore }
-		return aws.NewCredentialsCache(role{roleProvider(address.Region)}, renewEarly), nil
+		return aws.NewCredentialsCache(&role{provider: roleProvider(address.Region)}), nil
 	case c.Basic != nil && (c.Basic.Username == "" || c.Basic.Password == ""):
 		return invalid("credentials.basic", "must have both parts of the access key, as in "+keys)
 	case c.Basic != nil:
@@ -53,8 +52,12 @@ func credentialsOf(cfg queue.Config, address sqsurl.Address) (aws.CredentialsPro
 		", or add ?auth=role to the URL to use the machine's role")
 }
 
-// renewBefore is less than the five minutes before their expiry at which EC2 offers new credentials.
-const renewBefore = 4 * time.Minute
+const (
+	// renewBefore is less than the five minutes before their expiry at which EC2 offers new credentials.
+	renewBefore = 4 * time.Minute
+	// renewAgainAfter spaces the renewals after a failed one, because all calls wait for a renewal.
+	renewAgainAfter = 30 * time.Second
+)
 
 // roleProvider finds the role of a pod, a container or an EC2 instance, by the variables that AWS sets there. It
 // ignores AWS_ACCESS_KEY_ID, which is the spool's. The providers have their own connections, because the egress rules
@@ -90,14 +93,26 @@ func containerToken() (string, error) {
 	return strings.TrimSpace(string(token)), err
 }
 
-// role limits the time of a provider, and marks its errors.
-type role struct{ provider aws.CredentialsProvider }
+// role limits the time of a provider, marks its errors, and keeps valid credentials through a failed renewal. The SDK's
+// own fallback also keeps expired ones, and the operator would then see a refusal by SQS instead of its cause.
+type role struct {
+	provider aws.CredentialsProvider
+	latest   aws.Credentials // needs no lock, because the cache runs one Retrieve at a time
+}
 
-func (r role) Retrieve(ctx context.Context) (aws.Credentials, error) {
+// Retrieve sets Expires to the time of the next renewal.
+func (r *role) Retrieve(ctx context.Context) (aws.Credentials, error) {
 	ctx, cancel := context.WithTimeout(ctx, 4*time.Second) // so that a reader reports this error, and not its own timeout
 	defer cancel()
 	found, err := r.provider.Retrieve(ctx)
-	if err != nil {
+	switch validFor := time.Until(r.latest.Expires); {
+	case err == nil:
+		r.latest = found
+		found.Expires = found.Expires.Add(-renewBefore)
+	case validFor > 0:
+		found = r.latest
+		found.Expires = time.Now().Add(min(validFor, renewAgainAfter))
+	default:
 		why := errors.New("the credentials of the machine's role are unavailable: " + err.Error())
 		return found, &failure{queue.ErrNotSent, why}
 	}

@@ -124,3 +124,42 @@ func TestRole(t *testing.T) {
 		})
 	}
 }
+
+// TestFailedRenewal: the container's agent answers once, with keys that are due for renewal, and then fails.
+func TestFailedRenewal(t *testing.T) {
+	s := sqstest.ElasticMQ(t)
+	for name, validFor := range map[string]time.Duration{"valid keys": 4 * time.Minute, "expired keys": -time.Second} {
+		t.Run(name, func(t *testing.T) {
+			var requests atomic.Int64
+			agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				if requests.Add(1) > 1 {
+					w.WriteHeader(http.StatusNotFound)
+					return
+				}
+				fmt.Fprintf(w, `{"AccessKeyId": "ROLE", "SecretAccessKey": %q, "Token": "session", "Expiration": %q}`,
+					sqstest.Secret, time.Now().Add(validFor).UTC().Format(time.RFC3339))
+			}))
+			defer agent.Close()
+			_, tokenFile := serveRole(t)
+			t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", agent.URL)
+			t.Setenv("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", tokenFile)
+			front := s.Front(t)
+			cfg := config(t, sqstest.URL(front.Endpoint, s.NewQueue(t, "orders"))+"&auth=role", nil)
+			cfg.RoleEndpoints = []string{front.Endpoint}
+			w, err := writeOnce(t, cfg)
+			must(t, err)
+			const writes = 10
+			for range writes {
+				err = w.Write(t.Context(), outgoing("{}", ""))
+				if validFor > 0 {
+					must(t, err)
+				} else if !errors.Is(err, queue.ErrNotSent) || !says(err, "machine's role") {
+					t.Fatalf("Write = %v, want the role's error", err)
+				}
+			}
+			if n := requests.Load() - 1; validFor > 0 && (n == 0 || n >= writes) {
+				t.Errorf("%d writes have caused %d renewals, want some, but not one for each", writes, n)
+			}
+		})
+	}
+}
