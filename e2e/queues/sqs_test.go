@@ -64,7 +64,7 @@ func TestSQSFaultsAreNamed(t *testing.T) {
 	keys := map[string]any{"basic": map[string]string{"username": sqstest.KeyID, "password": sqstest.Secret}}
 	for code, says := range map[string]string{
 		"AWS.SimpleQueueService.NonExistentQueue": "doesn't exist", "AccessDenied": "lack the right sqs:",
-		"RequestThrottled": "is throttling",
+		"RequestThrottled": "is throttling", "InvalidAddress": "account number",
 	} {
 		t.Run(code, func(t *testing.T) {
 			t.Parallel()

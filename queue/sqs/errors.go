@@ -73,6 +73,8 @@ func (c *client) explainCode(code string, status int, right string) error {
 	case name == "NonExistentQueue", name == "QueueDoesNotExist":
 		return fail(queue.ErrUnroutable, fmt.Sprintf("the queue %s doesn't exist in the account %s in %s, or the "+
 			"credentials have no access to it", c.Name, c.Account, c.Region))
+	case name == "InvalidAddress":
+		return fail(queue.ErrUnroutable, "the account number "+c.Account+" in the URL of the queue "+c.Name+" is wrong")
 	case strings.Contains(name, "Throttl"), name == "OverLimit", status == http.StatusTooManyRequests:
 		return fail(queue.ErrNotSent, "SQS is throttling the calls to the queue "+c.Name)
 	case strings.HasPrefix(name, "Kms"):

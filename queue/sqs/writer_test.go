@@ -118,6 +118,20 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+func TestWrongAccountNumber(t *testing.T) {
+	t.Parallel()
+	front := sqstest.ElasticMQ(t).Front(t)
+	front.Refuse("", http.StatusNotFound, "InvalidAddress")
+	w := newWriter(t, front.Endpoint, "orders")
+	for call, err := range map[string]error{
+		"Write": w.Write(t.Context(), outgoing("{}", "")), "Check": w.Check(t.Context()),
+	} {
+		if !errors.Is(err, queue.ErrUnroutable) || !says(err, "account number "+sqstest.Account) {
+			t.Errorf("%s = %v, want ErrUnroutable with the account number", call, err)
+		}
+	}
+}
+
 // TestBatchFailsInPart: each write gets the result of its own entry, whichever others share its call.
 func TestBatchFailsInPart(t *testing.T) {
 	t.Parallel()
