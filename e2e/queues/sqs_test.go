@@ -145,7 +145,8 @@ func TestSQSRefusalByKMS(t *testing.T) {
 	rig.Eventually(t, "the change ends the finding", func() bool { return !isReported() })
 }
 
-// TestSQSEnvelopes takes the settings from the manual. The event is sent twice, so SQS gives it two ids.
+// TestSQSEnvelopes takes the settings from the manual. The event is sent three times, so SQS gives it three ids. From
+// EventBridge, the last one is a replay in a new envelope.
 func TestSQSEnvelopes(t *testing.T) {
 	t.Parallel()
 	s, w, page := sqstest.ElasticMQ(t), rig.NewWorld(t), string(rig.ReadFile(t, "../../docs/sqs.md"))
@@ -153,15 +154,21 @@ func TestSQSEnvelopes(t *testing.T) {
 	for sender, body := range map[string]string{
 		"SNS": `{"MessageId": "e1", "Message": "{}", "MessageAttributes": {"type": {"Type": "String", "Value": "paid"}}}`,
 
-		"EventBridge":                 `{"id": "e1", "detail-type": "paid", "detail": {"order": 9007199254740993}}`,
-		"Stripe through EventBridge":  `{"id": "1", "detail": {"id": "e1", "type": "paid"}}`,
-		"Shopify through EventBridge": `{"detail": {"metadata": {"X-Shopify-Webhook-Id": "e1", "X-Shopify-Topic": "paid"}}}`,
+		"EventBridge":                `{"id": "e1", "detail-type": "paid", "detail": {"order": 9007199254740993}}`,
+		"Stripe through EventBridge": `{"id": "1", "detail": {"id": "e1", "type": "paid"}}`,
+		"Shopify through EventBridge": `{"id": "1",
+			"detail": {"metadata": {"X-Shopify-Webhook-Id": "e1", "X-Shopify-Topic": "paid"}}}`,
 	} {
 		_, row, _ := strings.Cut(page, "\n| "+sender+" | `")
 		settings, _, _ := strings.Cut(row, "`")
 		name := s.NewQueue(t, "events.fifo")
 		event := sqstest.Message{Body: body, Group: "all"}
-		s.Put(t, name, event, event, sqstest.Message{Body: strings.Replace(body, "e1", "e2", 1), Group: "all"})
+		replay := event
+		if strings.Contains(sender, "EventBridge") {
+			replay.Body = `{"time": "2026-01-01T12:00:00Z", "replay-name": "again", ` +
+				strings.Replace(body[1:], `"id": "1"`, `"id": "2"`, 1)
+		}
+		s.Put(t, name, event, event, replay, sqstest.Message{Body: strings.Replace(body, "e1", "e2", 1), Group: "all"})
 		source := strings.TrimSuffix(name, ".fifo")
 		i.Command(t, 0, "sources", "create", source, "--provider", "queue", "--queue", sqstest.URL(s.Endpoint, name),
 			"--settings", settings)
@@ -171,6 +178,14 @@ func TestSQSEnvelopes(t *testing.T) {
 		})
 		if n := w.Count(t, stored+`message_type = 'paid' AND body = $2`, source, []byte(body)); n != 1 {
 			t.Errorf("%s: the event is stored %d times with its type and its envelope, want once", sender, n)
+		}
+		s.Put(t, name, sqstest.Message{Body: strings.Replace(body, "e1", "e3", 1), Group: "all"})
+		rig.Eventually(t, sender+": the batch before is finished", func() bool {
+			return w.Count(t, stored+`message_id = 'e3'`, source) > 0
+		})
+		const quarantined = `SELECT count(*) FROM quarantine WHERE source_id = (SELECT id FROM source WHERE name = $1)`
+		if n, all := w.Count(t, quarantined, source), w.Count(t, stored+`true`, source); n > 0 || all != 3 {
+			t.Errorf("%s: %d messages are quarantined and %d stored, want 0 and 3", sender, n, all)
 		}
 	}
 }
