@@ -97,16 +97,16 @@ func TestNoFileIsLeft(t *testing.T) {
 	folder := t.TempDir()
 	old := filepath.Join(folder, "days", "2026-01-30", ".part-1")
 	young := filepath.Join(folder, "days", "2026-01-31", ".part-2")
-	for _, name := range []string{old, young} {
+	for name, age := range map[string]time.Duration{old: 48 * time.Hour, young: 0} {
 		if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 			t.Fatal(err)
 		}
 		if err := os.WriteFile(name, nil, 0o600); err != nil {
 			t.Fatal(err)
 		}
-	}
-	if err := os.Chtimes(old, time.Time{}, time.Now().Add(-48*time.Hour)); err != nil {
-		t.Fatal(err)
+		if err := os.Chtimes(name, time.Time{}, time.Now().Add(-age)); err != nil {
+			t.Fatal(err)
+		}
 	}
 	export(t, "file://"+filepath.ToSlash(folder))
 	if _, err := os.Stat(old); !os.IsNotExist(err) {

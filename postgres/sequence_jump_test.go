@@ -191,7 +191,7 @@ func TestSequencesJumpOnce(t *testing.T) {
 			if jumps := f.Value(t, `SELECT count(*) FROM sequence_jump`); jumps != 1 {
 				t.Errorf("the sequences jumped %d times", jumps)
 			}
-			if number := f.Value(t, test.drawn); number < 1e12 {
+			if number := f.Value(t, test.drawn); number <= f.Value(t, `SELECT max(jumped_to) FROM sequence_jump`) {
 				t.Errorf("%d was drawn before the jump", number)
 			}
 		})

@@ -309,7 +309,8 @@ func TestKeepNumbers(t *testing.T) {
 	crash(t, h.server)
 	h.reopen(t, h.server.URL(""))
 	must(t, postgres.KeepNumbers(t.Context(), h.server.URL("")))
-	if h.deliver(t); h.number < 1e12 {
+	const shortestJump = 1e9 // a longer one depends on the date
+	if h.deliver(t); h.number < shortestJump {
 		t.Errorf("the number after a crash is %d, want a jump", h.number)
 	}
 }

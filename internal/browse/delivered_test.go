@@ -27,7 +27,7 @@ func TestListByTimeOfDelivery(t *testing.T) {
 	}
 	f.MustInsert(t, messages...)
 	start := storetest.Hour(0)
-	f.Exec(t, `SELECT make_partition(p, '2026-01-01'::date + n)
+	f.Exec(t, `SELECT make_partition(p, '2020-01-01'::date + n)
 FROM unnest('{inbox_message, outcome}'::text[]) AS p, generate_series(0, 6) AS n`)
 	f.Exec(t, `UPDATE inbox_message SET received_at = $1::timestamptz + id * interval '3 min'`, start)
 	f.Exec(t, `DELETE FROM delivery`)

@@ -59,7 +59,7 @@ func TestLatestOnly(t *testing.T) {
 			f.wantUnfinished(t, "started", "other type", "other key", "new", "same time", "no time, later")
 			links := f.Texts(t, `
 SELECT format('%s: %s, %s', k.message_id, o.last_error,
-              n.event_time = '2026-01-01 05:00Z' OR n.message_id = 'no time, later')
+              n.event_time = '2020-01-01 05:00Z' OR n.message_id = 'no time, later')
 FROM outcome AS o JOIN inbox_key AS k USING (id) JOIN inbox_message AS n ON n.id = o.superseded_by
 WHERE o.result = 'DISCARDED' ORDER BY o.id`)
 			want := []string{"old: superseded, t", "late: superseded, t", "no time: superseded, t"}

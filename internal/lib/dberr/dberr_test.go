@@ -6,7 +6,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -58,7 +57,7 @@ func failing(cause error) dialer {
 func TestNetwork(t *testing.T) {
 	t.Parallel()
 	missing := func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return (&net.Dialer{}).DialContext(ctx, "unix", filepath.Join(t.TempDir(), "s"))
+		return (&net.Dialer{}).DialContext(ctx, "unix", "no-such-socket") // TMPDIR may be too long for one
 	}
 	for _, test := range []struct {
 		name  string

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/internal/lib/dsn"
+	"github.com/inboxd/inboxd/internal/lib/shell"
 )
 
 // TestRefresh: a connection gets the passfile's current password, and the first one if the file is gone.
@@ -37,7 +38,7 @@ func TestRefresh(t *testing.T) {
 // up leaves no error behind.
 func TestPasswordCommandRunsAlone(t *testing.T) {
 	t.Parallel()
-	lock := filepath.Join(t.TempDir(), "running")
+	lock := shell.Quote(filepath.Join(t.TempDir(), "running"))
 	password := dsn.PasswordCommand("the command", "mkdir "+lock+" && rmdir "+lock+" && echo token")
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()

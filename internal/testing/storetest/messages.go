@@ -37,7 +37,7 @@ func (f *Fixture) Ordered(id, key string) inbox.Message {
 }
 
 // Hour returns a time on a day in the distant past.
-func Hour(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
+func Hour(n int) time.Time { return time.Date(2020, 1, 1, n, 0, 0, 0, time.UTC) }
 
 // MustInsert stores the messages in one batch.
 func (f *Fixture) MustInsert(t *testing.T, messages ...inbox.Message) []inbox.Stored {
