@@ -72,6 +72,17 @@ func TestManualBlocksAllRun(t *testing.T) {
 	}
 }
 
+// The commands that dev prints work if the paths of its program and its folder have spaces.
+func TestDevInAPathWithSpaces(t *testing.T) {
+	t.Parallel()
+	d := rig.NewDeveloper(t).With("INBOXD_DATABASE_URL="+rig.NewWorld(t).URL, "INBOXD_LISTEN=127.0.0.1:0",
+		"INBOXD_ADMIN_LISTEN=127.0.0.1:0")
+	d.Expect(t, 0, `mkdir 'my bin' && ln -s "$(command -v inboxd)" 'my bin/inboxd'`)
+	printed, _ := background(t, d, "'my bin/inboxd' dev --dir 'my data'")
+	rig.Eventually(t, "dev is ready", func() bool { return strings.Contains(printed.String(), "Press Ctrl-C") })
+	d.Expect(t, 0, regexp.MustCompile(`'?my bin.* send demo.*`).FindString(printed.String()), "stored as message")
+}
+
 // TestReadmeDev types the README's first command in a clone, and stops it with Ctrl-C. git must ignore all that it
 // leaves there, even without the repository's .gitignore.
 func TestReadmeDev(t *testing.T) {

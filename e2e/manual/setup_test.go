@@ -159,7 +159,7 @@ func TestSetupInAPathWithSpaces(t *testing.T) {
 		_, err := os.Stat(d.Dir + "/my state + more/spool/sources")
 		return err == nil
 	})
-	d.Expect(t, 0, `inboxd spool status --env-file 'my state + more/env'`, "my state + more/spool")
+	d.Expect(t, 0, `inboxd spool status --env-file 'my state + more/env' | grep 'copy of the sources.*Z'`)
 }
 
 func TestSetupAsks(t *testing.T) {

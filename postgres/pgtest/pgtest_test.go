@@ -88,6 +88,9 @@ func TestNewDropsItsDatabase(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
+	if t.Failed() {
+		return
+	}
 	if err := open.Ping(t.Context()); err == nil {
 		t.Error("a connection outlives its database")
 	}

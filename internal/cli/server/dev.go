@@ -441,7 +441,7 @@ func (d *dev) link(ctx context.Context, databaseURL string) (string, error) {
 
 // printNextSteps prints the URLs and the commands to try next.
 func (d *dev) printNextSteps(link, databaseURL string) {
-	self := os.Args[0]
+	self := shell.QuoteIfNeeded(os.Args[0])
 	if strings.Contains(self, "go-build") {
 		self = "go run ./cmd/inboxd"
 	}

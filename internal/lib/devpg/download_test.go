@@ -3,23 +3,27 @@ package devpg
 import (
 	"archive/tar"
 	"archive/zip"
+	"bufio"
 	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-
-	"github.com/ulikunitz/xz"
+	"testing/synctest"
+	"time"
 
 	"github.com/inboxd/inboxd/internal/lib/shell"
+	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
 // The tests that unpack and run programs aren't parallel, for the reason that TestFindOrder gives.
@@ -64,9 +68,8 @@ func wrappersJAR(t *testing.T) []byte {
 	files := zip.NewWriter(&jar)
 	file, err := files.Create("postgres.txz")
 	check(err)
-	compressed, err := xz.NewWriter(file)
-	check(err)
-	tarball := tar.NewWriter(compressed)
+	var plain bytes.Buffer
+	tarball := tar.NewWriter(&plain)
 	for _, name := range []string{"initdb", "postgres"} {
 		script := fmt.Sprintf("#!/bin/sh\nexec %s \"$@\"\n", shell.Quote(real.path(name)))
 		check(tarball.WriteHeader(&tar.Header{Name: "lib/" + name, Mode: 0o755, Size: int64(len(script))}))
@@ -74,7 +77,9 @@ func wrappersJAR(t *testing.T) []byte {
 		check(err)
 		check(tarball.WriteHeader(&tar.Header{Name: "bin/" + name, Typeflag: tar.TypeSymlink, Linkname: "../lib/" + name}))
 	}
-	check(tarball.Close(), compressed.Close(), files.Close())
+	xz := exec.CommandContext(t.Context(), installed.Program(t, "xz"), "-c")
+	xz.Stdin, xz.Stdout = &plain, file
+	check(tarball.Close(), xz.Run(), files.Close())
 	return jar.Bytes()
 }
 
@@ -147,6 +152,50 @@ func TestDownloadCancelled(t *testing.T) {
 	_, err := download(ctx, t.TempDir(), archiveFor(slow.URL, platform()), func(string) {})
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("download = %v, want context.Canceled", err)
+	}
+}
+
+func TestWaitForAnotherDownloadCancelled(t *testing.T) {
+	t.Parallel()
+	other, err := os.Open(t.TempDir())
+	if err == nil {
+		err = awaitLock(t.Context(), other, nil)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer unlockDir(other)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var said string
+	_, err = download(ctx, other.Name(), archive{url: "unused"}, func(line string) { said = line; cancel() })
+	if !errors.Is(err, context.Canceled) || !strings.Contains(said, "waiting for another process") {
+		t.Errorf("download = %v after saying %q, want context.Canceled while it waits", err, said)
+	}
+}
+
+func TestOnlyASilentDownloadEnds(t *testing.T) {
+	t.Parallel()
+	for pause, want := range map[time.Duration]string{maxSilence / 2: "xxxx <nil>", maxSilence * 2: "sent nothing"} {
+		synctest.Test(t, func(t *testing.T) {
+			near, far := net.Pipe()
+			var server sync.WaitGroup
+			defer server.Wait()
+			server.Go(func() {
+				defer far.Close()
+				_, _ = http.ReadRequest(bufio.NewReader(far))
+				fmt.Fprint(far, "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n")
+				for range 4 {
+					time.Sleep(pause)
+					fmt.Fprint(far, "x")
+				}
+			})
+			dial := func(context.Context, string, string) (net.Conn, error) { return near, nil }
+			body, err := get(t.Context(), &http.Client{Transport: &http.Transport{DialContext: dial}}, "http://maven.test")
+			if got := fmt.Sprintf("%s %v", body, err); !strings.Contains(got, want) {
+				t.Errorf("with pauses of %s, get = %s, want %s", pause, got, want)
+			}
+		})
 	}
 }
 

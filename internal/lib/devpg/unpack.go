@@ -3,7 +3,6 @@ package devpg
 import (
 	"archive/tar"
 	"archive/zip"
-	"bufio"
 	"bytes"
 	"errors"
 	"io"
@@ -11,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/ulikunitz/xz"
+	"github.com/xi2/xz"
 )
 
 // unpack replaces dir with the content of the JAR's one .txz file. The folder gets its name only when it is complete.
@@ -29,7 +28,7 @@ func unpack(jar []byte, dir string) error {
 		return err
 	}
 	defer compressed.Close()
-	tarball, err := xz.NewReader(bufio.NewReader(compressed))
+	tarball, err := xz.NewReader(compressed, xz.DefaultDictMax)
 	if err != nil {
 		return err
 	}
