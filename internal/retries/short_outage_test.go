@@ -62,3 +62,26 @@ func TestTheWaitBehindARejectedEvent(t *testing.T) {
 		}
 	}
 }
+
+// TestEventsBehindALateCheckoutKeepTheirOrder: the app rejects an invoice's four events until it has the checkout,
+// which comes while they pause. The checkout's wait must not let the newer ones overtake those that served as checks.
+func TestEventsBehindALateCheckoutKeepTheirOrder(t *testing.T) {
+	t.Parallel()
+	for seed := *firstSeed; seed < *firstSeed+runsPerApp; seed++ {
+		s := &scenario{random: rand.New(rand.NewPCG(seed, 7)), passAfter: soon}
+		checkout := &event{at: s.between(5*time.Second, 20*time.Second), version: 4, kind: "created"}
+		for n := range 4 {
+			s.events = append(s.events, &event{at: time.Duration(n) * time.Second / 5, version: n, parent: checkout})
+		}
+		s.events = append(s.events, checkout)
+		w := newWorld(s, seed)
+		o := w.runInboxd()
+		var accepted []time.Duration
+		for _, e := range s.events[:4] {
+			accepted = append(accepted, w.began[e])
+		}
+		if o.missing > 0 || !slices.IsSorted(accepted) {
+			t.Errorf("seed %d: %d are missing, and the invoice's events were accepted at %v", seed, o.missing, accepted)
+		}
+	}
+}
