@@ -15,6 +15,7 @@ type acceptance struct {
 	Message, Handler int64
 	EventTime        time.Time // zero if the message has none
 	At               time.Time
+	FirstAt          time.Time // equals At, unless this stands for several acceptances
 	ReceivedAt       time.Time
 	OwnKey           string // the message's ordering key without its parent; "" if it isn't known
 }
@@ -53,14 +54,14 @@ const (
 	briefSwap = 45 * time.Second
 )
 
-// isHarmlessSwap reports whether a message needs no repeating although an older one was accepted after it. If the older
-// one took longer than briefSwap, it had failed for another reason, and may have overwritten the newer state.
-func isHarmlessSwap(older, newer acceptance) bool {
-	return areUnordered(older, newer) && older.At.Sub(newer.At) <= briefSwap
+// isLongSwap reports whether a message was first accepted long after a newer one of its action. It had then failed for
+// another reason than their order, and may have overwritten the newer state.
+func isLongSwap(late, newer acceptance) bool {
+	return areUnordered(late, newer) && late.FirstAt.Sub(newer.At) > briefSwap
 }
 
 // areUnordered reports whether two messages are about different objects of one action, such as an invoice and its
-// checkout. An app must take those in any order.
+// checkout. An app must take those in any order, so after a brief swap neither needs repeating.
 func areUnordered(a, b acceptance) bool {
 	return a.OwnKey != "" && b.OwnKey != "" && a.OwnKey != b.OwnKey && areTogether(a, b)
 }
@@ -79,9 +80,11 @@ func toResend(late int64, latest []acceptance) (messages []int64) {
 		return nil
 	}
 	newer := slices.DeleteFunc(slices.Clone(latest), func(a acceptance) bool { return compare(a, latest[0]) < 0 })
+	isBrief := !slices.ContainsFunc(newer, func(a acceptance) bool { return isLongSwap(latest[0], a) })
 	for i, a := range newer {
 		overwrites := func(older acceptance) bool {
-			return slices.Contains(messages, older.Message) || a.At.Before(older.At) && !isHarmlessSwap(older, a)
+			harmless := isBrief && areUnordered(older, a)
+			return !harmless && (a.At.Before(older.At) || slices.Contains(messages, older.Message))
 		}
 		if slices.ContainsFunc(newer[:i], overwrites) {
 			messages = append(messages, a.Message)

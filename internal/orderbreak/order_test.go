@@ -60,6 +60,7 @@ func TestEventsOfOneActionAreNotResent(t *testing.T) {
 	t.Parallel()
 	at := func(second int64) time.Time { return time.Unix(second, 0) }
 	invoice := acceptance{Message: 1, OwnKey: "in_1", EventTime: at(100), ReceivedAt: at(200), At: at(345)}
+	invoice.FirstAt = invoice.At
 	for name, test := range map[string]struct {
 		newer  acceptance
 		resent bool
@@ -88,14 +89,31 @@ func TestSiblingsThatAreAcceptedFarApart(t *testing.T) {
 		"a swap of 45 s":         {[]int64{50, 5}, nil},
 		"a swap of 46 s":         {[]int64{51, 5}, []int64{2}},
 		"after the replay":       {[]int64{70, 600}, nil},
-		"a third one that waits": {[]int64{70, 5, 71}, []int64{2, 3}}, // or the replay of 2 would be the next swap
+		"a third one that waits": {[]int64{70, 5, 71}, []int64{2, 3}}, // or the replay of 2 would overwrite 3
 	} {
 		var all []acceptance
 		for i, second := range test.acceptedAt {
-			all = append(all, acceptance{Message: int64(i + 1), OwnKey: fmt.Sprint("object", i), At: time.Unix(second, 0)})
+			at := time.Unix(second, 0)
+			all = append(all, acceptance{Message: int64(i + 1), OwnKey: fmt.Sprint("object", i), At: at, FirstAt: at})
 		}
 		if got := toResend(1, all); !slices.Equal(got, test.want) {
 			t.Errorf("%s: toResend = %v, want %v", name, got, test.want)
 		}
+	}
+}
+
+// Two events of an invoice were swapped, a few seconds after their checkout had passed them.
+func TestARepairDoesNotRepeatTheCheckout(t *testing.T) {
+	t.Parallel()
+	accepted := func(message int64, key string, second int64) acceptance {
+		return acceptance{Message: message, OwnKey: key, At: time.Unix(second, 0), FirstAt: time.Unix(second, 0)}
+	}
+	all := []acceptance{accepted(1, "in_1", 16), accepted(2, "in_1", 11), accepted(3, "cs_1", 10)}
+	if got := toResend(1, all); !slices.Equal(got, []int64{2}) {
+		t.Errorf("toResend = %v, want only the invoice's newer event", got)
+	}
+	all[1].At = time.Unix(600, 0)
+	if got := slices.Concat(toResend(1, all), toResend(2, all[1:])); got != nil {
+		t.Errorf("after the replay, toResend = %v, want nothing", got)
 	}
 }

@@ -63,7 +63,7 @@ FROM order_break AS b ORDER BY examined_at NULLS FIRST LIMIT @page`
 
 	// readNewest has the newest messages of the key, because the handler must get those last.
 	readNewest = `
-SELECT n.id, o.handler_id, n.event_time, n.received_at, max(o.finished_at)
+SELECT n.id, o.handler_id, n.event_time, n.received_at, max(o.finished_at), min(o.finished_at)
 FROM ` + givenMessage + `
 CROSS JOIN LATERAL (
     (` + ofKey + afterM + ` ORDER BY n.ordering_key DESC, n.id DESC LIMIT 100)

@@ -31,7 +31,7 @@ CROSS JOIN LATERAL (
 	givenMessage = `(SELECT * FROM inbox_message WHERE id = @id AND received_at = @received_at) AS m`
 
 	readNeighbours = `
-SELECT n.id, o.handler_id, n.event_time, n.received_at, o.finished_at
+SELECT n.id, o.handler_id, n.event_time, n.received_at, o.finished_at, o.finished_at AS first_at
 FROM ` + givenMessage + `
 CROSS JOIN LATERAL (
     (` + ofKey + afterM + ` ORDER BY n.ordering_key, n.id LIMIT 200)
@@ -73,7 +73,7 @@ func readAcceptances(
 	}
 	rows, _ := conn.Query(ctx, sql, pg.Planned, args)
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (a acceptance, err error) {
-		err = row.Scan(&a.Message, &a.Handler, pg.Nullable(&a.EventTime), &a.ReceivedAt, &a.At)
+		err = row.Scan(&a.Message, &a.Handler, pg.Nullable(&a.EventTime), &a.ReceivedAt, &a.At, &a.FirstAt)
 		return a, err
 	})
 }
