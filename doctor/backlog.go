@@ -6,6 +6,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/relaystate"
 )
 
 // backlog explains the verdict on a queue or an outbox. countError is why its messages couldn't be counted, or "".
@@ -16,6 +17,13 @@ func (v *verdict) backlog(s *inbox.Source, b *health.Backlog, countError string)
 	switch v.Cause {
 	case health.Away:
 		if v.secondReader(s, b.Problem) {
+			return
+		}
+		if relaystate.IsRefusal(b.Problem) {
+			v.report(severityError, kinds.away, about+kinds.awayProblem+b.Problem,
+				"Refused messages can move to the dead-letter queue, so disable the source if the fix will take time. "+
+					"Afterwards, enable it with --enabled, and move the messages back from the dead-letter queue.").
+				addCommand("inboxd sources change " + s.Name + " --no-enabled")
 			return
 		}
 		v.report(severityError, kinds.away, about+kinds.awayProblem+b.Problem, kinds.awayEffect).

@@ -141,6 +141,9 @@ func TestSQSRefusalByKMS(t *testing.T) {
 
 	refuses.Store(true)
 	rig.Eventually(t, "the source has the finding again", isReported)
+	if effect := i.Finding(t, "queue_away").Effect; !strings.Contains(effect, "back from the dead-letter queue") {
+		t.Errorf("the finding doesn't say where the messages may be: %s", effect)
+	}
 	i.Expect(t, 0, "sources change erp --enabled")
 	rig.Eventually(t, "the change ends the finding", func() bool { return !isReported() })
 }
@@ -155,7 +158,7 @@ func TestSQSEnvelopes(t *testing.T) {
 		"SNS": `{"MessageId": "e1", "Message": "{}", "MessageAttributes": {"type": {"Type": "String", "Value": "paid"}}}`,
 
 		"EventBridge":                `{"id": "e1", "detail-type": "paid", "detail": {"order": 9007199254740993}}`,
-		"Stripe through EventBridge": `{"id": "1", "detail": {"id": "e1", "type": "paid"}}`,
+		"Stripe through EventBridge": `{"id": "1", "detail": {"id": "e1", "type": "paid", "pending_webhooks": 1}}`,
 		"Shopify through EventBridge": `{"id": "1",
 			"detail": {"metadata": {"X-Shopify-Webhook-Id": "e1", "X-Shopify-Topic": "paid"}}}`,
 	} {
@@ -166,7 +169,7 @@ func TestSQSEnvelopes(t *testing.T) {
 		replay := event
 		if strings.Contains(sender, "EventBridge") {
 			replay.Body = `{"time": "2026-01-01T12:00:00Z", "replay-name": "again", ` +
-				strings.Replace(body[1:], `"id": "1"`, `"id": "2"`, 1)
+				strings.NewReplacer(`"id": "1"`, `"id": "2"`, `webhooks": 1`, `webhooks": 0`).Replace(body[1:])
 		}
 		s.Put(t, name, event, event, replay, sqstest.Message{Body: strings.Replace(body, "e1", "e2", 1), Group: "all"})
 		source := strings.TrimSuffix(name, ".fifo")

@@ -3,6 +3,7 @@ package relaystate
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -18,6 +19,9 @@ const (
 	// storedRefusal is that part of the row q, or NULL.
 	storedRefusal = `substring(q.problem FROM '` + refusalLabel + `.*')`
 )
+
+// IsRefusal reports whether a queue's stored problem is a refusal, and nothing else.
+func IsRefusal(problem string) bool { return strings.HasPrefix(problem, refusalLabel) }
 
 // Refusals implements optional.RefusalStore. It is separate from DB, whose methods are public names.
 type Refusals struct{ conn pg.Conn }
