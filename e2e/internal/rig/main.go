@@ -6,6 +6,7 @@
 package rig
 
 import (
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -35,6 +36,7 @@ func Main(m *testing.M) { run(m, 6) }
 func MainOfSlowTests(m *testing.M) { run(m, 12) }
 
 func run(m *testing.M, parallel int) {
+	net.DefaultResolver = withoutNameServer()
 	if system := os.Getenv(asBroker); system != "" {
 		serveBroker(system, os.Args[1], os.Args[2])
 	}
