@@ -28,7 +28,7 @@ var throwaway = map[string]string{"fsync": "off", "shared_buffers": "16MB"}
 // promises neither. The path has a space, as a user's may.
 func testDir(t *testing.T) string {
 	t.Helper()
-	parent, err := os.MkdirTemp("/tmp", "devpg test-")
+	parent, err := os.MkdirTemp("/tmp", "devpg test-") //nolint:usetesting // a socket's path must be short
 	if err != nil {
 		t.Fatal(err)
 	}
