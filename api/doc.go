@@ -48,4 +48,4 @@
 //   - audit, audit_mask: the audit log
 package api
 
-//go:generate go run -modfile=../tools/go.mod github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen -config oapi-codegen.yaml ../openapi.yaml
+//go:generate sh ../tools/generate-from-openapi
