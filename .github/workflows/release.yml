@@ -1,4 +1,4 @@
-# Publishes a release for a tag such as v1.2.3. CONTRIBUTING.md describes the variable and the secrets.
+# Publishes a release for a tag such as v1.2.3. docs/design/releases.md describes the variable and the secrets.
 name: Release
 
 on:

@@ -59,7 +59,7 @@ func checkPrograms(o *options) error {
 		return err == nil
 	})
 	if len(missing) > 0 {
-		return fmt.Errorf("can't find %s in PATH: see CONTRIBUTING.md", strings.Join(missing, ", "))
+		return fmt.Errorf("can't find %s in PATH: see docs/design/testing.md", strings.Join(missing, ", "))
 	}
 	return nil
 }

@@ -2,7 +2,7 @@
 
 // Chaos tests inboxd on a real cluster: three PostgreSQL servers under Patroni, three etcd members, three instances
 // and HAProxy, and optionally a spool on SeaweedFS. It sends webhooks, injects faults in a seeded order, and has the
-// package checker judge what senders and handlers observed. CONTRIBUTING.md explains how to run it.
+// package checker judge what senders and handlers observed. e2e/chaos/README.md explains how to run it.
 //
 // It exits with status 1 if inboxd broke a rule, and with 2 if the test couldn't be completed.
 package main

@@ -24,21 +24,7 @@
 // and reviews skip locked deliveries and lanes. Only supersede may need a further lane late, after a change of the
 // ordering; pg.Pool.Persist then repeats a transaction that has deadlocked.
 //
-// The files are the transitions. Begin with record, which has the steps that follow an attempt.
-//   - create, create_parked: a new message gets its deliveries
-//   - claim, claim_next, claim_pending, claim_tenants, claim_lease: an instance or a worker may attempt one
-//   - record, record_commit, record_stale: the results of attempts, which lead to the next three
-//   - finish, fail, release: it was accepted; it is retried or parked; it wasn't sent
-//   - reclaim: its lease has expired
-//   - retry, discard, replay, operator: an operator acts on one delivery, or a job on many
-//   - discard_orphans: its handler was deleted
-//   - advance, step_back, rebuild: a lane gets its next head, gives way to an earlier message, or is repaired
-//   - pass, pass_review, pass_read, pass_row, pass_write: with pass_rejected, a later delivery goes first
-//   - wake, wake_sample: a failed delivery gets an attempt before its retry is due
-//   - supersede, supersede_rules, supersede_record, supersede_stored: with latest_only, a newer state replaces it
-//
-// The other files support them:
-//   - store, args, columns: what the package needs of others, shared arguments, and the legal rows
-//   - lane, lane_blocked, bizkey, late_arrival, late_keys: lanes, business keys and late arrivals
-//   - delay, tenant, future_times: changes that leave the status as it is
+// A file has the name of its transition, such as claim.go or reclaim.go. Begin with record.go, which has the steps that
+// follow an attempt. fail.go also parks a delivery. The files pass*.go choose a lane's head with pass_rejected, and the
+// files supersede*.go have the transitions of latest_only. columns.go lists the legal rows.
 package delivery

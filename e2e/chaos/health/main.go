@@ -2,7 +2,7 @@
 
 // Health tests that inboxd raises one incident for each problem, and wakes nobody without one. It runs scenarios on
 // real instances and PostgreSQL: fixed cases, and random set-ups, traffic and faults. The package judge compares the
-// alerts with what senders and handlers saw. CONTRIBUTING.md explains how to run it.
+// alerts with what senders and handlers saw. e2e/chaos/README.md explains how to run it.
 //
 // It exits with status 1 if inboxd broke a rule, and with 2 if the test couldn't be completed.
 package main

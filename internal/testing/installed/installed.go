@@ -22,7 +22,7 @@ func Program(t testing.TB, name string) string {
 	t.Helper()
 	path, err := exec.LookPath(name)
 	if err != nil {
-		Missing(t, name+" isn't installed; see CONTRIBUTING.md")
+		Missing(t, name+" isn't installed; see docs/design/testing.md")
 	}
 	return path
 }

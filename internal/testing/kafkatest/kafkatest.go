@@ -64,7 +64,7 @@ func New(t testing.TB) *Broker {
 func get(t testing.TB, from func() (*Broker, error)) *Broker {
 	t.Helper()
 	if jars, _ := filepath.Glob(filepath.Join(os.Getenv("TEST_KAFKA"), "kafka_*.jar")); len(jars) == 0 {
-		installed.Missing(t, "Apache Kafka is missing: set TEST_KAFKA as CONTRIBUTING.md says")
+		installed.Missing(t, "Apache Kafka is missing: set TEST_KAFKA as docs/design/testing.md says")
 	}
 	b, err := from()
 	check(t, err)

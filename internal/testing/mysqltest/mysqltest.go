@@ -69,7 +69,7 @@ func (s Server) New(t testing.TB) *DB {
 	t.Helper()
 	server, err := s.start()
 	if errors.Is(err, errMissing) {
-		installed.Missing(t, s.Name+" isn't installed; see CONTRIBUTING.md")
+		installed.Missing(t, s.Name+" isn't installed; see docs/design/testing.md")
 	}
 	if err != nil {
 		t.Fatalf("mysqltest: %v", err)

@@ -75,7 +75,7 @@ func Moto(t testing.TB) *Server { return get(t, "TEST_MOTO", moto) }
 
 func get(t testing.TB, variable string, from func() (*Server, error)) *Server {
 	t.Helper()
-	installed.File(t, os.Getenv(variable), "the server for SQS is missing: set "+variable+" as CONTRIBUTING.md says")
+	installed.File(t, os.Getenv(variable), "the SQS server is missing: set "+variable+" as docs/design/testing.md says")
 	s, err := from()
 	check(t, err)
 	return s

@@ -62,7 +62,7 @@ func program4() string { return os.Getenv("TEST_RABBITMQ4") + "/lib/rabbitmq/sbi
 func Shared4(t testing.TB) *Server {
 	t.Helper()
 	skipIfShort(t)
-	installed.File(t, program4(), "RabbitMQ 4 is missing: set TEST_RABBITMQ4 as CONTRIBUTING.md says")
+	installed.File(t, program4(), "RabbitMQ 4 is missing: set TEST_RABBITMQ4 as docs/design/testing.md says")
 	s, err := shared4()
 	if err != nil {
 		t.Fatalf("rabbittest: %v", err)
