@@ -83,7 +83,9 @@ func TestManualPages(t *testing.T) {
 		known[file] = slugs
 		return slugs
 	}
-	others := []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs/testdata/released-links.md"}
+	others := []string{
+		"README.md", "CONTRIBUTING.md", "CHANGELOG.md", "e2e/chaos/README.md", "docs/testdata/released-links.md",
+	}
 	for _, page := range slices.Concat(there, designPages(t), others) {
 		text := codeBlocks.ReplaceAllString(string(readFile(t, "../"+page)), "")
 		for _, link := range linkTarget.FindAllStringSubmatch(text, -1) {
@@ -124,7 +126,8 @@ func TestDesignNamesExist(t *testing.T) {
 	code := make(map[string]bool)
 	endsWord := func(r rune) bool { return !syntax.IsWordChar(r) }
 	err := filepath.WalkDir("..", func(path string, file fs.DirEntry, err error) error {
-		if err == nil && slices.Contains([]string{".go", ".sql", ".yaml"}, filepath.Ext(path)) {
+		isCI := path == "../.ci/run" || filepath.Dir(path) == "../.github/workflows"
+		if err == nil && (isCI || slices.Contains([]string{".go", ".sql", ".yaml"}, filepath.Ext(path))) {
 			for word := range strings.FieldsFuncSeq(string(readFile(t, path)), endsWord) {
 				code[word] = true
 			}

@@ -6,12 +6,12 @@ import (
 	"testing"
 )
 
-// TestHoldsNameFiles: each row of ARCHITECTURE.md's table of what holds a delivery back ends in files that exist.
+// TestHoldsNameFiles: each row of the table of what holds a delivery back ends in files that exist.
 func TestHoldsNameFiles(t *testing.T) {
 	t.Parallel()
-	_, table, found := strings.Cut(string(readFile(t, "../ARCHITECTURE.md")), "| decided in |\n|---|---|---|---|\n")
+	_, table, found := strings.Cut(string(readFile(t, "design/waiting.md")), "| decided in |\n|---|---|---|---|\n")
 	if !found {
-		t.Fatal("ARCHITECTURE.md has no table of what holds a delivery back")
+		t.Fatal("docs/design/waiting.md has no table of what holds a delivery back")
 	}
 	table, _, _ = strings.Cut(table, "\n\n")
 	for row := range strings.Lines(table) {
@@ -19,7 +19,7 @@ func TestHoldsNameFiles(t *testing.T) {
 		for file := range strings.SplitSeq(cells[len(cells)-1], ",") {
 			file = strings.Trim(file, " `")
 			if info, err := os.Stat("../" + file); err != nil || info.IsDir() {
-				t.Errorf("ARCHITECTURE.md names the file %q, which isn't there, in the row %s", file, row)
+				t.Errorf("docs/design/waiting.md names the file %q, which isn't there, in the row %s", file, row)
 			}
 		}
 	}

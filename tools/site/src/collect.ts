@@ -7,6 +7,8 @@ import { stringify } from './markdown.ts'
 import { type Navigation, navigationOf } from './navigation.ts'
 import type { Repository } from './repository.ts'
 
+const designPages = /^(docs\/design\/.*|e2e\/chaos\/README)\.md$/
+
 /** Site is the input of VitePress. */
 export interface Site {
   files: Map<string, string | Buffer>
@@ -45,7 +47,7 @@ export function collect(repository: Repository, api: Document[]): Site {
   const start = load(startPage)
   const index = load(indexPage)
   const project = loadAll(/^[^/]+\.md$/).filter(document => document !== start)
-  const design = loadAll(/^docs\/design\/.*\.md$/).sort((a, b) => a.main.title.localeCompare(b.main.title, 'en'))
+  const design = loadAll(designPages).sort((a, b) => a.main.title.localeCompare(b.main.title, 'en'))
 
   const dead = new Set<string>()
   const output: Site['files'] = new Map()
