@@ -1359,7 +1359,8 @@ paths:
         leader continues the job.
 
         To avoid delaying new messages, a job queues retries and replays for a handler only while the number of due
-        deliveries is below half of the handler's `concurrency`. This limit doesn't apply to a paused handler, or to a
+        deliveries is below half of the handler's `concurrency`, or with `max_concurrency`, of its deliveries in
+        progress. This limit doesn't apply to a paused handler, or to a
         retry for a handler whose circuit breaker is open. With `dry_run`, nothing is created or changed, and the
         response counts the matching deliveries.
       requestBody:
@@ -3765,6 +3766,7 @@ components:
           format: double
           description: Present for an alert handler. The lower of `rate_limit` and the limit of its service.
         concurrency: {type: integer}
+        max_concurrency: {type: integer, description: Present if the concurrency may rise up to this number.}
         rate_limit:
           type: number
           format: double
@@ -4311,6 +4313,14 @@ components:
           maximum: 1000
           description: The maximum number of requests in flight, per instance. By default 10.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=1000"}
+        max_concurrency:
+          type: integer
+          minimum: 0
+          maximum: 1000
+          description: |
+            Lets the requests in flight rise from `concurrency` up to this number, while deliveries wait and the answers
+            don't slow down or fail. It needs `pass_rejected`. By default 0, which turns it off.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=1000"}
         rate_limit:
           type: number
           format: double
@@ -4542,6 +4552,12 @@ components:
           minimum: 1
           maximum: 1000
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=1000"}
+        max_concurrency:
+          type: integer
+          minimum: 0
+          maximum: 1000
+          description: 0 turns it off. It becomes 0 if `pass_rejected` becomes false.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=1000"}
         rate_limit:
           type: number
           format: double
@@ -4653,6 +4669,12 @@ components:
           maximum: 1000
           description: The maximum number of requests in flight to the app, per instance. By default 10.
           x-oapi-codegen-extra-tags: {validate: "omitnil,min=1,max=1000"}
+        max_concurrency:
+          type: integer
+          minimum: 0
+          maximum: 1000
+          description: The handler's `max_concurrency`. By default it has none.
+          x-oapi-codegen-extra-tags: {validate: "omitnil,min=0,max=1000"}
         handler:
           type: string
           pattern: "^[a-z0-9][a-z0-9_-]{0,62}$"

@@ -26,7 +26,7 @@ func (s *server) ConnectProvider(
 	}
 	c := &connection{handler: NewHandler{
 		Name: or(in.Handler, in.Source.Name), URL: in.URL, Sources: []string{in.Source.Name},
-		Concurrency: in.Concurrency,
+		Concurrency: in.Concurrency, MaxConcurrency: in.MaxConcurrency,
 	}}
 	choose := s.chooseForNewSource
 	if in.Handler != nil {
@@ -78,7 +78,7 @@ func (s *server) showConnection(c *connection, source *inbox.Source, h *inbox.Ha
 		made.Configuration.Sources = []json.RawMessage{toJSON(entry)}
 	}
 	made.Summary = new(c.plan.Summary(h))
-	for _, choice := range c.plan.List(h.Concurrency) {
+	for _, choice := range c.plan.List(h) {
 		made.Choices = append(made.Choices,
 			ChosenSetting{Setting: choice.Setting, Value: choice.Shown(), Reason: choice.Reason})
 	}

@@ -1441,6 +1441,9 @@ type ConnectRequest struct {
 	// Handler The name of a handler to add to an existing source. `source` has only its name and provider.
 	Handler *string `json:"handler,omitempty" validate:"omitnil,name"`
 
+	// MaxConcurrency The handler's `max_concurrency`. By default it has none.
+	MaxConcurrency *int `json:"max_concurrency,omitempty" validate:"omitnil,min=0,max=1000"`
+
 	// Source Examples: {"name":"shop","provider":"stripe","secrets":["whsec_…"]}
 	Source NewSource `json:"source"`
 
@@ -2136,11 +2139,14 @@ type HandlerView struct {
 	LatestOnly *bool `json:"latest_only,omitempty"`
 
 	// MaxAge A message older than this is parked instead of retried. 0s means no limit.
-	MaxAge        string          `json:"max_age"`
-	MaxRetryCount int             `json:"max_retry_count"`
-	MessageTypes  []string        `json:"message_types"`
-	Name          string          `json:"name"`
-	Ordering      HandlerOrdering `json:"ordering"`
+	MaxAge string `json:"max_age"`
+
+	// MaxConcurrency Present if the concurrency may rise up to this number.
+	MaxConcurrency *int            `json:"max_concurrency,omitempty"`
+	MaxRetryCount  int             `json:"max_retry_count"`
+	MessageTypes   []string        `json:"message_types"`
+	Name           string          `json:"name"`
+	Ordering       HandlerOrdering `json:"ordering"`
 
 	// PassAfter With `pass_rejected`, how long later messages wait after a rejection.
 	PassAfter *string `json:"pass_after,omitempty"`
@@ -2245,11 +2251,14 @@ type HandlerChange struct {
 	IgnoreExpressionFailures *bool   `json:"ignore_expression_failures,omitempty"`
 
 	// Incidents The change applies to later notices. It becomes false if `inboxd` is removed from `sources`.
-	Incidents         *bool                  `json:"incidents,omitempty"`
-	KeepAnswers       *bool                  `json:"keep_answers,omitempty"`
-	Late              *HandlerChangeLate     `json:"late,omitempty" validate:"omitnil,oneof=ignore mark hold"`
-	LatestOnly        *bool                  `json:"latest_only,omitempty"`
-	MaxAge            *string                `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
+	Incidents   *bool              `json:"incidents,omitempty"`
+	KeepAnswers *bool              `json:"keep_answers,omitempty"`
+	Late        *HandlerChangeLate `json:"late,omitempty" validate:"omitnil,oneof=ignore mark hold"`
+	LatestOnly  *bool              `json:"latest_only,omitempty"`
+	MaxAge      *string            `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
+
+	// MaxConcurrency 0 turns it off. It becomes 0 if `pass_rejected` becomes false.
+	MaxConcurrency    *int                   `json:"max_concurrency,omitempty" validate:"omitnil,min=0,max=1000"`
 	MaxRetryCount     *int                   `json:"max_retry_count,omitempty" validate:"omitnil,min=0,max=100"`
 	MessageTypes      []string               `json:"message_types,omitempty" validate:"omitnil,min=1,max=100,dive,max=512,message_type"`
 	Ordering          *HandlerChangeOrdering `json:"ordering,omitempty" validate:"omitnil,oneof=none key"`
@@ -3162,6 +3171,10 @@ type NewHandler struct {
 
 	// MaxAge A message older than this is parked instead of retried, from 0s to 8760h. 0s means no limit. By default 0s.
 	MaxAge *string `json:"max_age,omitempty" validate:"omitnil,duration=0s 8760h"`
+
+	// MaxConcurrency Lets the requests in flight rise from `concurrency` up to this number, while deliveries wait and the answers
+	// don't slow down or fail. It needs `pass_rejected`. By default 0, which turns it off.
+	MaxConcurrency *int `json:"max_concurrency,omitempty" validate:"omitnil,min=0,max=1000"`
 
 	// MaxRetryCount The number of retries after the first attempt. When all have failed, the delivery is parked. With the
 	// default retry and backoff settings, this happens 27 hours after the first attempt. By default 36.

@@ -31,6 +31,8 @@ func checkDependent(h *inbox.Handler) error {
 		return invalid("incidents", "needs "+inbox.OwnSource+" in sources, because that source sends the notices")
 	case h.PullEvery != 0 && !h.Pull:
 		return invalid("pull_every", "is only for a pull handler")
+	case h.MaxConcurrency != 0 && !h.PassRejected:
+		return invalid("max_concurrency", "needs pass_rejected, which slows down when requests time out")
 	case h.TypeInURL && !hasTypeRoute(h):
 		return invalid("type_in_url", "needs an http or https URL with {type} in its path, and no format")
 	}
@@ -56,6 +58,9 @@ func dropDependent(h *inbox.Handler, in *HandlerChange) {
 	}
 	if !h.Pull && in.PullEvery == nil {
 		h.PullEvery = 0
+	}
+	if !h.PassRejected && in.MaxConcurrency == nil {
+		h.MaxConcurrency = 0
 	}
 	if !hasTypeRoute(h) && in.TypeInURL == nil {
 		h.TypeInURL = false

@@ -113,6 +113,7 @@ func (s *server) CreateHandler(
 	shown := s.showOneHandler(ctx, h, true)
 	shown.Warnings = append(shown.Warnings, s.newDisclosures(nil, s.cfg.AsProvider.Disclosures(h, sources...))...)
 	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &inbox.Handler{}, h)...)
+	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&inbox.Handler{}, h))...)
 	return CreateHandler201JSONResponse{Handler: shown, Secret: secret}, nil
 }
 
@@ -213,6 +214,7 @@ func (s *server) ChangeHandler(
 	shown.Warnings = append(shown.Warnings, s.handlerEffects(ctx, &before, h)...)
 	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &before, h)...)
 	shown.Warnings = append(shown.Warnings, droppedCredentialsWarnings(before.Credentials, h.Credentials)...)
+	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&before, h))...)
 	return ChangeHandler200JSONResponse(shown), nil
 }
 

@@ -19,7 +19,7 @@ type e2eCommand struct {
 	Size        int    `placeholder:"BYTES" help:"Send bodies of this size that consist of filler. By default, the bodies are generated events like a payment provider's, with 4.5 KB on average."`
 	Concurrency int    `default:"64" help:"Maximum number of concurrent requests to a handler."`
 	Rounds      int    `default:"5" help:"Number of rounds. The median is reported."`
-	Runs        string `default:"all" help:"The runs that follow the bare one in each round: all, none, or a list. With connect's settings: connect, slots (with --concurrency), remote (database 1 ms away), low (100 a second), key (one ordering key), slow (200 ms app). Without: ordered, three (handlers), pull, lookup (two keys), latency (at half the rate)."`
+	Runs        string `default:"all" help:"The runs that follow the bare one in each round: all, none, or a list. With connect's settings: connect, slots (with --concurrency), remote (database 1 ms away), low (100 a second), key (one ordering key), slow (200 ms app), rising (its backlog, up to --concurrency). Without: ordered, three (handlers), pull, lookup (two keys), latency (at half the rate)."`
 	Against     string `placeholder:"FILE" type:"existingfile" help:"Another build of inboxd to compare with. It runs in turns with this one, on a database of its own."`
 
 	Spool bool `env:"-" help:"Repeat the runs with one unordered and one ordered handler with a spool that isn't needed, in the folder for temporary files."`
@@ -188,7 +188,8 @@ func prepareOtherBuild(ctx context.Context, program, ownURL string) (_ e2eSubjec
 	remove = func() error { return errors.Join(other.conn.Close(context.WithoutCancel(ctx)), drop()) }
 	// This build registers the handlers, with columns that an earlier release may lack.
 	const addColumns = `
-ALTER TABLE handler ADD COLUMN IF NOT EXISTS pull boolean, ADD COLUMN IF NOT EXISTS pass_after interval DEFAULT '45 s'`
+ALTER TABLE handler ADD COLUMN IF NOT EXISTS pull boolean, ADD COLUMN IF NOT EXISTS pass_after interval DEFAULT '45 s',
+                    ADD COLUMN IF NOT EXISTS max_concurrency integer`
 	if _, err := other.conn.Exec(ctx, addColumns); err != nil {
 		return other, nil, errors.Join(fmt.Errorf("prepare the database of %s: %w", program, err), remove())
 	}

@@ -36,6 +36,10 @@ var connectRuns = []connectRun{
 		flag: "slow", name: "e2e, connect, 150 a second to an app of 200 ms",
 		kind: e2eKind{slots: defaultConcurrency, rate: 150, appTakes: 200 * time.Millisecond, share: 80},
 	},
+	{
+		flag: "rising", name: "e2e, connect with --max-concurrency, an app of 200 ms",
+		kind: e2eKind{slots: defaultConcurrency, rising: true, appTakes: 200 * time.Millisecond},
+	},
 }
 
 // measureConnect makes the selected runs of connectRuns. bare is the round's run at full load.

@@ -29,6 +29,7 @@ type e2eKind struct {
 
 	share    int           // the run has this fraction of --messages, such as 40 for a fortieth; 0 means all
 	slots    int           // the handler's concurrency; 0 means --concurrency
+	rising   bool          // its max_concurrency is --concurrency
 	oneKey   bool          // all events have the same ordering key
 	appTakes time.Duration // for each request
 	distance time.Duration // added to each round trip to the database
@@ -75,7 +76,7 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 		sink, err = startPushSink(ctx, conn, sinkArgs, slots)
 	}
 	if err == nil {
-		err = errors.Join(arrangeHandlers(ctx, conn, kind), arrangeLookupKeys(ctx, subject, kind))
+		err = errors.Join(cmd.arrangeHandlers(ctx, conn, kind), arrangeLookupKeys(ctx, subject, kind))
 	}
 	if err == nil && kind.connected {
 		err = arrangeConnect(ctx, subject, true)
@@ -177,12 +178,14 @@ func readStorage(ctx context.Context, conn *pgx.Conn) (s storage, err error) {
 	return s, nil
 }
 
-// arrangeHandlers sets the ordering of the registered handler, and adds or removes its copies.
-func arrangeHandlers(ctx context.Context, conn *pgx.Conn, kind e2eKind) error {
+// arrangeHandlers sets the ordering and max_concurrency of the registered handler, and adds or removes its copies.
+func (cmd *e2eCommand) arrangeHandlers(ctx context.Context, conn *pgx.Conn, kind e2eKind) error {
 	batch := &pgx.Batch{}
 	batch.Queue(`UPDATE handler SET deleted_at = now() WHERE name LIKE 'bench-copy-%' AND deleted_at IS NULL`)
 	batch.Queue(`UPDATE handler SET ordering = CASE WHEN $1 THEN 'key' ELSE 'none' END WHERE name = 'bench'`,
 		kind.ordered)
+	batch.Queue(`UPDATE handler SET max_concurrency = CASE WHEN $1 THEN $2 ELSE 0 END WHERE name = 'bench'`,
+		kind.rising, cmd.Concurrency)
 	batch.Queue(`
 INSERT INTO handler (name, url, sources, message_types, secrets, concurrency, timeout, max_retry_count,
                      backoff_base, backoff_cap)

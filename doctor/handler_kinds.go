@@ -64,13 +64,26 @@ func alertBehind(f finding, h *inbox.Handler, unanswered time.Duration) {
 	f.Effect += " Its service accepts no more. To send fewer notices, select them with --type."
 }
 
-// raiseLimit suggests doubling the handler's rate limit, or its concurrency if it has none.
+// raiseLimit suggests a higher rate limit, or more slots if the handler has no such limit.
 func raiseLimit(f finding, h *inbox.Handler) {
-	change := fmt.Sprintf("--concurrency %d", min(2*h.Concurrency, 1000))
-	if h.RateLimit > 0 {
-		change = fmt.Sprintf("--rate-limit %g", 2*h.RateLimit)
-	}
+	const mostSlots = 1000
 	f.Effect += " If the handler can take more load, raise its limit."
+	var change string
+	switch {
+	case h.RateLimit > 0:
+		change = fmt.Sprintf("--rate-limit %g", 2*h.RateLimit)
+	case !h.PassRejected: // that also changes the order, so it isn't part of the command
+		f.Effect += " With --pass-rejected, --max-concurrency would raise it only while the handler keeps up."
+		change = fmt.Sprintf("--concurrency %d", min(2*h.Concurrency, mostSlots))
+	case h.MaxConcurrency > h.Concurrency:
+		f.Effect += fmt.Sprintf(" That helps only if the metric inboxd_handler_slots reaches %d. "+
+			"Otherwise, see the manual: docs/handlers.md#a-faster-backlog", h.MaxConcurrency)
+		change = fmt.Sprintf("--max-concurrency %d", min(2*h.MaxConcurrency, mostSlots))
+	default:
+		f.Effect += " With --max-concurrency, inboxd sends more at a time only while the answers don't slow down or fail. " +
+			"To choose the number, see the manual: docs/handlers.md#a-faster-backlog"
+		change = fmt.Sprintf("--max-concurrency %d", min(4*h.Concurrency, mostSlots))
+	}
 	f.addCommand("inboxd handlers change " + h.Name + " " + change)
 }
 

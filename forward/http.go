@@ -30,7 +30,7 @@ const (
 	idleTimeout = 4 * time.Second
 
 	// maxIdle is the maximum number of idle connections per host. Connections in use are limited only by the handler's
-	// concurrency, which is at most 1000.
+	// slots, of which it has at most 1000.
 	maxIdle = 1000
 )
 

@@ -163,6 +163,7 @@ type Handler struct {
 	PullEvery time.Duration // with Pull: how often the workers come; 0 means all the time
 
 	Concurrency       int           // the maximum number of requests in flight per instance, 1 to 1000
+	MaxConcurrency    int           // with PassRejected: that number may rise to this one; 0 means never
 	Timeout           time.Duration // per attempt, 1 s to 10 min
 	MaxRetryCount     int           // retries after the first attempt, 0 to 100
 	RateLimit         float64       // attempts per second across all instances; 0 means no limit

@@ -60,6 +60,7 @@ func HandlerSettings(h *Handler) []Setting {
 		{"keep_answers", &h.KeepAnswers},
 		{"check_answer", &h.CheckAnswer},
 		{"concurrency", &h.Concurrency},
+		{"max_concurrency", &h.MaxConcurrency},
 		{"rate_limit", &h.RateLimit},
 		{"tenant_rate", &h.TenantRate},
 		{"tenant_burst", &h.TenantBurst},

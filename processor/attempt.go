@@ -141,13 +141,12 @@ func (p *Processor) attempt(workCtx context.Context, b *batch, c inbox.Claim, m 
 			return unsent
 		}
 	}
-	result := p.forward(workCtx, handler, b.sourceName(c), c, m)
+	result := p.send(workCtx, b, c, m)
 	if result.Verdict == inbox.VerdictDone {
 		result.InOrder = handler.InOrder(m)
 	}
 	if result.Verdict != inbox.VerdictRelease {
 		p.countAttempt(b, handler, &result)
-		b.states[c.Handler].observe(handler, &result)
 	}
 	return result
 }

@@ -27,8 +27,7 @@ func (p *Processor) openExpress(workCtx context.Context, expressOpen bool) {
 // has to wait for an earlier one with its ordering key is not claimed.
 //
 // The caller must call the returned function exactly once, with the result of the insert. It passes nil if the insert
-// failed or its outcome is unknown. If the claims were committed anyway, their leases expire, as if this instance had
-// crashed.
+// failed or its outcome is unknown. If the claims were committed anyway, the next claim statement releases them.
 func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) (stored func([]inbox.Stored)) {
 	started, token := time.Now(), newToken()
 	p.mu.Lock()

@@ -1,6 +1,10 @@
 package processor
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"sync/atomic"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
 
 // Metrics contains the Prometheus metrics of one or more Processors.
 type Metrics struct {
@@ -14,6 +18,7 @@ type Metrics struct {
 	stale          prometheus.Counter
 	late           *prometheus.CounterVec
 	breakers       *prometheus.GaugeVec
+	slots          *slotsGauge
 }
 
 var latencyBuckets = []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60, 300}
@@ -22,12 +27,12 @@ var latencyBuckets = []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1
 // handler, such as "handler" or "source".
 func NewMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 	m := NewBasicMetrics(r, prefix, by)
-	r.MustRegister(m.late, m.breakers)
+	r.MustRegister(m.late, m.breakers, m.slots)
 	return m
 }
 
-// NewBasicMetrics is like NewMetrics, but doesn't register the metrics of late arrivals and circuit breakers. It is for
-// a Processor whose handlers use neither.
+// NewBasicMetrics is like NewMetrics, but doesn't register the metrics of late arrivals, circuit breakers and changing
+// slots. It is for a Processor whose handlers have none of these.
 func NewBasicMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 	m := &Metrics{
 		transitions: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -71,8 +76,26 @@ func NewBasicMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 			Name: prefix + "_breaker_open",
 			Help: "1 while the handler's circuit breaker is open on this instance, otherwise 0.",
 		}, []string{by}),
+		slots: &slotsGauge{desc: prometheus.NewDesc(prefix+"_handler_slots",
+			"Requests that this instance may now have in flight to a handler with pass_rejected.", []string{by}, nil)},
 	}
 	r.MustRegister(m.transitions, m.attempts, m.attemptSeconds, m.claimLatency, m.claimTurn,
 		m.wait, m.endToEnd, m.stale)
 	return m
+}
+
+// slotsGauge asks the newest Processor at each scrape, because slots also fall while nothing is sent.
+type slotsGauge struct {
+	desc *prometheus.Desc
+	of   atomic.Pointer[Processor]
+}
+
+func (g *slotsGauge) Describe(to chan<- *prometheus.Desc) { to <- g.desc }
+
+func (g *slotsGauge) Collect(to chan<- prometheus.Metric) {
+	if p := g.of.Load(); p != nil {
+		for h, slots := range p.presentSlots() {
+			to <- prometheus.MustNewConstMetric(g.desc, prometheus.GaugeValue, float64(slots), h.Name)
+		}
+	}
 }

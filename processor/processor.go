@@ -118,33 +118,7 @@ type handlerState struct {
 
 	limitMu sync.Mutex
 	limit   retries.Limit // unused without pass_rejected
-}
-
-// concurrency returns how many attempts may be in flight.
-func (s *handlerState) concurrency(h *inbox.Handler) int {
-	if !h.PassRejected {
-		return h.Concurrency
-	}
-	s.limitMu.Lock()
-	defer s.limitMu.Unlock()
-	return s.limit.Slots(h)
-}
-
-// observe lets the result of an attempt that was sent change the concurrency.
-func (s *handlerState) observe(h *inbox.Handler, r *inbox.Result) {
-	if h.PassRejected {
-		s.limitMu.Lock()
-		defer s.limitMu.Unlock()
-		s.limit.Observe(h, r, s.slotQueue.outstanding.Load() > 1, time.Now())
-	}
-}
-
-// slots returns the number of concurrent attempts to claim deliveries for.
-func (s *handlerState) slots(h *inbox.Handler) int {
-	if readLimit := int(s.readLimit.Load()); readLimit > 0 {
-		return min(s.concurrency(h), readLimit)
-	}
-	return s.concurrency(h)
+	rise    retries.Rise  // unused without max_concurrency
 }
 
 // New returns a Processor. Call Run to start it.
@@ -161,6 +135,7 @@ func New(cfg Config) *Processor {
 		workerCalls: make(chan struct{}, cfg.Recorders), stopped: make(chan struct{}),
 	}
 	p.recorder.lanesAdvanced, p.recorder.claimNext, p.polls.wake = p.Wake, p.claimNext, p.Wake
+	cfg.Metrics.slots.of.Store(p)
 	if watcher, ok := cfg.Store.(optional.SlotWatcher); ok {
 		watcher.WatchSlots(p.loweredSlots)
 	}

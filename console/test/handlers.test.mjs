@@ -68,6 +68,21 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   const now = await inboxd.call('GET', '/handlers/books')
   assert.deepEqual([now.max_retry_count, now.rate_limit, now.concurrency], [5, 20, 10])
 
+  await inboxd.call('PATCH', '/handlers/books', { pass_rejected: true })
+  await page.reload()
+  for (const [typed, stored] of [
+    ['64', 64],
+    ['', undefined]
+  ]) {
+    await settings.getByRole('button', { name: 'Change…' }).click()
+    await settings.getByLabel('Maximum concurrency').fill(typed)
+    await settings.getByRole('button', { name: 'Save 1 change' }).click()
+    await focused(settings.getByRole('button', { name: 'Change…' }))
+    await settings.getByText('64 requests').waitFor({ state: stored ? 'visible' : 'hidden' })
+    assert.equal((await inboxd.call('GET', '/handlers/books')).max_concurrency, stored)
+  }
+  await inboxd.call('PATCH', '/handlers/books', { pass_rejected: false })
+
   await page.getByRole('button', { name: 'Credentials…' }).click()
   await page.getByLabel('Authentication').selectOption('a bearer token')
   await page.getByLabel('Token', { exact: true }).fill('the service knows it')

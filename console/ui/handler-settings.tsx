@@ -11,9 +11,17 @@ import type { Me } from './signin'
 type Handler = Schemas['Handler']
 type HandlerSetting = Setting & { field: keyof Schemas['HandlerChange'] & keyof Handler }
 
-const common: HandlerSetting[] = [
+const common = (h: Handler): HandlerSetting[] => [
   { field: 'url', label: 'URL', hint: 'where messages are delivered', input: 'wide' },
   { field: 'concurrency', label: 'Concurrency', hint: 'requests in flight from each instance', unit: 'requests' },
+  {
+    field: 'max_concurrency',
+    label: 'Maximum concurrency',
+    hint: 'a backlog may raise the concurrency this far while the app keeps up; 0 turns that off',
+    off: 'off',
+    unit: 'requests',
+    irrelevant: !h.pass_rejected
+  },
   {
     field: 'rate_limit',
     label: 'Rate limit',
@@ -157,6 +165,7 @@ const incidents: HandlerSetting = {
 }
 
 const httpSwitches = ['as_provider', 'check_answer', 'type_in_url', 'keep_answers']
+const pushOnly = ['concurrency', 'max_concurrency', 'permanent_statuses', 'signed_url', ...httpSwitches]
 const switches = [...httpSwitches, 'ignore_expression_failures', 'incidents', 'pass_rejected']
 
 // forPull adapts a setting to a pull handler, and omits it if it has no effect there.
@@ -164,7 +173,7 @@ function forPull(s: HandlerSetting): HandlerSetting[] {
   if (s.field === 'url')
     return [{ ...s, hint: 'if you enter one, inboxd sends the deliveries to it', off: 'none: workers pull' }]
   if (s.field === 'timeout') return [{ ...s, hint: 'for a worker to report a result or extend its lease' }, pullEvery]
-  return ['concurrency', 'permanent_statuses', 'signed_url', ...httpSwitches].includes(s.field) ? [] : [s]
+  return pushOnly.includes(s.field) ? [] : [s]
 }
 
 // forAlerts adapts a setting to a handler with a format.
@@ -176,7 +185,7 @@ function forAlerts(s: HandlerSetting): HandlerSetting[] {
 export function HandlerSettings({ handler: h, me, done }: { handler: Handler; me: Me; done: () => void }): JSX.Element {
   const [warnings, showWarnings] = useChangeWarnings(h)
   const all = [
-    ...common,
+    ...common(h),
     ...(h.sources.includes('inboxd') ? [incidents] : []),
     ...[...burstSettings(h), ...advanced(h)].map(s => ({ ...s, advanced: true }))
   ]
@@ -190,6 +199,7 @@ export function HandlerSettings({ handler: h, me, done }: { handler: Handler; me
       if (Array.isArray(current)) body[field] = splitList(text).map(n => parseNumber(label, n))
       else if (switches.includes(field)) body[field] = text !== ''
       else if (field === 'pull_every') body[field] = text || '0s'
+      else if (field === 'max_concurrency') body[field] = parseNumber(label, text || '0')
       else
         body[field] = burstValue(field, label, text) ?? (typeof current === 'number' ? parseNumber(label, text) : text)
     }

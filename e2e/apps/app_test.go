@@ -1,15 +1,15 @@
 //go:build apps
 
 // Package apps_test puts failing apps behind real instances with the settings of inboxd connect, in real time. It takes
-// about 20 minutes, so it runs only with `.ci/run --long`. internal/retries tests the same apps in simulated time.
+// about 30 minutes, so it runs only with `.ci/run --long`. internal/retries tests the same apps in simulated time.
 package apps_test
 
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
-	"os"
-	"path/filepath"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -63,15 +63,43 @@ type app struct {
 	outOfOrder int
 }
 
-// newApp connects an app. answer returns the status for an event, and the app handles the event if that is 200.
-func newApp(t *testing.T, instances int, answer func(*app, *event, http.ResponseWriter, *http.Request) int) *app {
+// answerFunc returns the status for an event. The app handles the event if that is 200.
+type answerFunc func(*app, *event, http.ResponseWriter, *http.Request) int
+
+// newApp connects an app.
+func newApp(t *testing.T, instances int, answer answerFunc) *app {
 	t.Parallel()
-	a := &app{
-		t: t, world: rig.NewWorld(t), sender: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16}},
+	a := emptyApp(t)
+	server := httptest.NewServer(a.handler(answer))
+	t.Cleanup(server.Close)
+	a.start(instances).Say(t, 0, "connect", "stripe", "--to", server.URL, "--secret-file", rig.TempFile(t, secret))
+	return a
+}
+
+func emptyApp(t *testing.T) *app {
+	return &app{
+		t: t, sender: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16}},
 		versions: map[string]int{}, newest: map[string]int{}, state: map[string]int{},
 		sentAt: map[string]time.Time{}, doneAt: map[string]time.Time{}, calls: map[string][]time.Time{},
 	}
-	server := rig.NewDownstream(t, func(w http.ResponseWriter, r *http.Request, body []byte) {
+}
+
+// start starts the instances, and returns the last.
+func (a *app) start(instances int) *rig.Process {
+	a.world = rig.NewWorld(a.t)
+	for range instances {
+		addresses := rig.FreeAddresses(a.t, 2)
+		a.processes = append(a.processes, a.world.StartProcess(a.t, addresses[0], addresses[1]))
+	}
+	return a.processes[instances-1]
+}
+
+func (a *app) handler(answer answerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		body, err := io.ReadAll(r.Body)
+		if err != nil {
+			return
+		}
 		var e event
 		_ = json.Unmarshal(body, &e)
 		a.mu.Lock()
@@ -82,17 +110,7 @@ func newApp(t *testing.T, instances int, answer func(*app, *event, http.Response
 			a.handle(&e)
 		}
 		w.WriteHeader(status)
-	})
-	for range instances {
-		addresses := rig.FreeAddresses(t, 2)
-		a.processes = append(a.processes, a.world.StartProcess(t, addresses[0], addresses[1]))
 	}
-	file := filepath.Join(t.TempDir(), "secret")
-	if err := os.WriteFile(file, []byte(secret), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	a.processes[instances-1].Say(t, 0, "connect", "stripe", "--to", server.URL, "--secret-file", file)
-	return a
 }
 
 func (a *app) handle(e *event) {

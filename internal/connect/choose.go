@@ -62,9 +62,9 @@ type Plan struct {
 }
 
 // List returns all choices in the order in which they are shown.
-func (p *Plan) List(concurrency int) []Choice {
+func (p *Plan) List(h *inbox.Handler) []Choice {
 	var first, last []Choice
-	for _, c := range slices.Concat(p.Source, p.Handler, []Choice{Concurrency(concurrency)}) {
+	for _, c := range slices.Concat(p.Source, p.Handler, concurrency(h)) {
 		if c.listedLast {
 			last = append(last, c)
 		} else {
@@ -279,10 +279,20 @@ func checkAnswer(scheme resign.Scheme) []Choice {
 	return []Choice{{Setting: "check_answer", Value: true, listedLast: true, Reason: scheme.Answer.String()}}
 }
 
-// Concurrency explains the handler's concurrency, which only the user can choose. It is the first limit that apps meet.
-func Concurrency(n int) Choice {
-	return Choice{
-		Setting: "concurrency", Value: n,
-		Reason: fmt.Sprintf("An app that takes 200 ms gets up to %d events a second. --concurrency changes that.", 5*n),
+// concurrency explains the handler's slots, which only the user can choose. They are the first limit that apps meet.
+func concurrency(h *inbox.Handler) []Choice {
+	const rate = "An app that takes 200 ms gets up to %d events a second"
+	if h.MaxConcurrency <= h.Concurrency {
+		return []Choice{{
+			Setting: "concurrency", Value: h.Concurrency,
+			Reason: fmt.Sprintf(rate+". --max-concurrency lets that rise.", 5*h.Concurrency),
+		}}
+	}
+	return []Choice{
+		{Setting: "concurrency", Value: h.Concurrency, Reason: fmt.Sprintf(rate+" at first.", 5*h.Concurrency)},
+		{
+			Setting: "max_concurrency", Value: h.MaxConcurrency,
+			Reason: fmt.Sprintf("In a backlog that rises up to %d, unless the answers slow down or fail.", 5*h.MaxConcurrency),
+		},
 	}
 }

@@ -590,6 +590,22 @@ func TestJobRooms(t *testing.T) {
 	}
 }
 
+// TestJobRoomsRiseWithTheSlots: a high maximum alone would let a job bury a slow handler's new messages.
+func TestJobRoomsRiseWithTheSlots(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	for i := range 30 {
+		f.MustInsert(t, f.NewMessage(fmt.Sprint("m", i)))
+	}
+	f.MustClaim(t, 30)
+	for most, want := range map[int]int{0: 5, 20: 10, 1000: 15} {
+		f.Exec(t, `UPDATE handler SET max_concurrency = $1`, most)
+		if rooms, err := f.JobRooms(t.Context(), []int64{f.HandlerID}, 500); err != nil || rooms[0].Room != want {
+			t.Errorf("with a maximum of %d, JobRooms = %+v, %v, want room for %d", most, rooms, err, want)
+		}
+	}
+}
+
 func TestJobOfANewerRelease(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

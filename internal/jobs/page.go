@@ -267,13 +267,20 @@ func (db *DB) FailJob(ctx context.Context, id int64, why string) error {
 	return nil
 }
 
-// jobRooms counts due deliveries up to half of the handler's concurrency. If a job added more than that, new messages
+// jobRooms counts due deliveries up to half of the handler's slots. If a job added more than that, new messages
 // would have to wait behind them. With a tenant rate, only those without a tenant count: a tenant's backlog delays
 // nobody else, and waiting for it would stall the job for all tenants and handlers.
+//
+// Only the instances know how far the slots have risen towards max_concurrency, so the claims stand for them.
 const jobRooms = `
-SELECT h.id, CASE WHEN h.paused THEN @most ELSE (h.concurrency + 1) / 2 - d.due END,
+SELECT h.id, CASE WHEN h.paused THEN @most ELSE (s.slots + 1) / 2 - d.due END,
        EXISTS (SELECT FROM breaker AS b WHERE b.handler_id = h.id AND b.seen_at > now() - ` + pg.BreakerSeen + `)
 FROM handler AS h
+CROSS JOIN LATERAL (
+    SELECT greatest(count(*)::integer, h.concurrency) AS slots
+    FROM (SELECT FROM delivery WHERE status = 'PROCESSING' AND handler_id + 0 = h.id -- uses the index delivery_lease
+          ORDER BY lease_until LIMIT h.max_concurrency) AS claims
+) AS s
 CROSS JOIN LATERAL (
     SELECT count(*)::integer AS due
     FROM (SELECT FROM delivery
@@ -282,7 +289,7 @@ CROSS JOIN LATERAL (
           SELECT FROM delivery
           WHERE h.tenant_rate > 0 AND handler_id = h.id AND tenant = '' AND next_retry_time <= now()
             AND status || '' IN ('PENDING', 'FAILED') -- the condition of the index delivery_tenant
-          LIMIT (h.concurrency + 1) / 2) AS due
+          LIMIT (s.slots + 1) / 2) AS due
 ) AS d
 WHERE h.id = ANY (@handlers)`
 

@@ -5,7 +5,7 @@
 //   - lane, goals: which delivery of a lane is sent next, with pass_rejected
 //   - handler: what the lanes of a handler share, such as its latest recovery
 //   - early: which failed deliveries get an attempt before their retry is due
-//   - limit: how many requests may be in flight
+//   - limit, rise, round: how many requests may be in flight
 //
 // internal/delivery reads the facts and stores the decisions. Without a decision, it sends a lane's oldest delivery
 // next, so whatever else changes a lane keeps its order.

@@ -46,16 +46,23 @@ func (sum *tally) log(t *testing.T, name string) {
 }
 
 // TestDrawnApps limits the harm to apps that nobody has chosen. With -v, it prints the figures.
-func TestDrawnApps(t *testing.T) { withEachPassAfter(t, testDrawnApps) }
+func TestDrawnApps(t *testing.T) {
+	t.Parallel()
+	for _, most := range []int{0, 64} {
+		t.Run(fmt.Sprint("max_concurrency ", most), func(t *testing.T) {
+			withEachPassAfter(t, func(t *testing.T, passAfter time.Duration) { testDrawnApps(t, passAfter, most) })
+		})
+	}
+}
 
-func testDrawnApps(t *testing.T, passAfter time.Duration) {
+func testDrawnApps(t *testing.T, passAfter time.Duration, maxConcurrency int) {
 	var (
 		ours, twins                           tally
 		delayed, drainLate, plain, plainTwins int
 	)
 	for seed := *firstSeed; seed < *firstSeed+*drawnApps; seed++ {
 		s, trouble, description := draw(seed)
-		s.passAfter = passAfter
+		s.passAfter, s.maxConcurrency = passAfter, maxConcurrency
 		s.furtherInstances = int(seed / uint64(len(troubles)) % 2)
 		a, b := newWorld(s, seed), newWorld(s, seed)
 		a.runInboxd()

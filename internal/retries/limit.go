@@ -24,9 +24,11 @@ type Limit struct {
 	gap        time.Duration // since the answer before; 0 if no other request was waiting
 }
 
-// Slots returns how many requests may be in flight. It is no more than the handler answers within its timeout.
-func (l *Limit) Slots(h *inbox.Handler) int {
-	slots := l.afterTimeouts(h)
+// Slots returns how many of the handler's slots may be used. It is no more than the handler answers within its timeout.
+func (l *Limit) Slots(h *inbox.Handler, slots int) int {
+	if l.slots > 0 {
+		slots = l.afterTimeouts(h)
+	}
 	if l.gap > 0 {
 		slots = min(slots, max(int(h.Timeout/l.gap), 1))
 	}

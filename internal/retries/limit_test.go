@@ -26,7 +26,7 @@ func TestWhichTimeoutsCount(t *testing.T) {
 		limit.Observe(connected, answer, false, epoch.Add(test.answeredSent+answer.Duration))
 		late := &inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassTimeout, Duration: timeout}
 		limit.Observe(connected, late, test.othersWait, epoch.Add(timeout))
-		if got := limit.Slots(connected); got != test.want {
+		if got := limit.Slots(connected, connected.Concurrency); got != test.want {
 			t.Errorf("%s: Slots = %d, want %d", name, got, test.want)
 		}
 	}

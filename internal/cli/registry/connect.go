@@ -27,7 +27,10 @@ type ConnectCommand struct {
 	APIKeyFile  string            `placeholder:"F" help:"File with the provider's API key, with which inboxd checks for events that never arrived."`
 	APIConfig   map[string]string `mapsep:"none" placeholder:"NAME=VALUE" help:"A value that the check for missing events needs besides the API key."`
 	Concurrency *int              `placeholder:"N" help:"Maximum number of concurrent requests that each instance sends to your app. The default is 10."`
-	DryRun      bool              `help:"Create nothing, and print the YAML for inboxd apply, without secrets."`
+
+	MaxConcurrency *int `placeholder:"N" help:"Let --concurrency rise up to N in a backlog, while your app keeps up."`
+
+	DryRun bool `help:"Create nothing, and print the YAML for inboxd apply, without secrets."`
 }
 
 // Validate rejects invalid combinations of flags. kong calls it after parsing.
@@ -43,7 +46,9 @@ func (cmd *ConnectCommand) Validate() error {
 func (cmd *ConnectCommand) handlerName() string { return cmp.Or(cmd.Name, cmd.Source, cmd.Provider) }
 
 func (cmd *ConnectCommand) request() (client.ConnectRequest, error) {
-	request := client.ConnectRequest{URL: cmd.AppURL, Concurrency: cmd.Concurrency, DryRun: &cmd.DryRun}
+	request := client.ConnectRequest{
+		URL: cmd.AppURL, Concurrency: cmd.Concurrency, MaxConcurrency: cmd.MaxConcurrency, DryRun: &cmd.DryRun,
+	}
 	if cmd.Source != "" {
 		request.Source = client.NewSource{Name: cmd.Source, Provider: cmd.Provider}
 		request.Handler = new(cmd.handlerName())

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/inboxd/inboxd/client"
@@ -37,10 +38,18 @@ type HandlersCommand struct {
 func handlerTable(w io.Writer, handlers []client.HandlerView) {
 	fmt.Fprintln(w, "NAME\tURL\tSOURCES\tTYPES\tCONCURRENCY\tTIMEOUT\tRETRIES\tPAUSED\tHEALTH\tPROBLEM")
 	for _, h := range handlers {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%d\t%s\t%d\t%t\t%s\n",
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%t\t%s\n",
 			h.Name, handlerTarget(h), strings.Join(h.Sources, ","), cli.Untrusted(strings.Join(h.MessageTypes, ",")),
-			h.Concurrency, h.Timeout, h.MaxRetryCount, h.Paused, status.HealthColumns(h.Health))
+			handlerSlots(h), h.Timeout, h.MaxRetryCount, h.Paused, status.HealthColumns(h.Health))
 	}
+}
+
+// handlerSlots returns the text of a handler's CONCURRENCY column.
+func handlerSlots(h client.HandlerView) string {
+	if h.MaxConcurrency != nil && *h.MaxConcurrency > h.Concurrency {
+		return fmt.Sprintf("%d-%d", h.Concurrency, *h.MaxConcurrency)
+	}
+	return strconv.Itoa(h.Concurrency)
 }
 
 // handlerTarget returns the text of a handler's URL column.
@@ -106,6 +115,7 @@ type handlerFlags struct {
 	Expression        *string  `placeholder:"CEL" help:"CEL expression that a message must also match, such as 'body.amount >= 10000'. An empty value removes it. Test it with inboxd handlers try."`
 	Format            *string  `placeholder:"SERVICE" help:"Send inboxd's notices in the format of slack, teams, discord or pagerduty. Use it with --source inboxd and --to-file. An empty value removes it."`
 	Concurrency       *int     `placeholder:"N" help:"Maximum number of concurrent requests that each inboxd instance sends to the handler."`
+	MaxConcurrency    *int     `placeholder:"N" help:"Let that rise up to N while the handler keeps up; 0 is off."`
 	RateLimit         *float64 `placeholder:"N" help:"Maximum delivery attempts per second, across all inboxd instances; 0 means no limit."`
 	Timeout           *string  `placeholder:"D" help:"Timeout of one attempt, such as 30s."`
 	MaxRetryCount     *int     `placeholder:"N" help:"Number of retries after the first attempt. The delivery is then parked until an operator acts. With default settings, that happens after 27 hours."`

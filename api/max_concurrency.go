@@ -1,0 +1,28 @@
+package api
+
+import (
+	"fmt"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// maxConcurrencyWarnings names what may surprise in a change of the two limits, of which neither changes the other.
+// before is the zero Handler for a new one.
+func maxConcurrencyWarnings(before, h *inbox.Handler) []string {
+	unchanged := h.MaxConcurrency == before.MaxConcurrency
+	switch {
+	case before.MaxConcurrency > 0 && !h.PassRejected:
+		return []string{"The handler " + h.Name + " no longer has max_concurrency, which needs pass_rejected."}
+	case h.MaxConcurrency == 0, unchanged && h.Concurrency == before.Concurrency:
+		return nil
+	case h.Pull:
+		return []string{"max_concurrency has no effect on the handler " + h.Name + ", because its workers pull."}
+	case h.MaxConcurrency <= h.Concurrency:
+		return []string{fmt.Sprintf("max_concurrency has no effect unless it is above the concurrency, so the handler %s "+
+			"gets up to %d requests at a time. To send fewer, lower --concurrency.", h.Name, h.Concurrency)}
+	case unchanged && h.Concurrency < before.Concurrency:
+		return []string{fmt.Sprintf("max_concurrency still applies, so the handler can get up to %d requests at a time. "+
+			"To keep it at %d, run: inboxd handlers change %s --max-concurrency 0", h.MaxConcurrency, h.Concurrency, h.Name)}
+	}
+	return nil
+}

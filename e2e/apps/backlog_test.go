@@ -1,0 +1,143 @@
+//go:build apps
+
+package apps_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"golang.org/x/net/netutil"
+
+	"github.com/inboxd/inboxd/e2e/internal/rig"
+)
+
+// limits describes an app that takes 200 ms for an event. A limit of 0 is none.
+type limits struct {
+	workers     int // further requests wait
+	requests    int // further ones get 503
+	connections int // further ones aren't accepted until one is closed
+	quota       int // for each period; further requests get 429
+	period      time.Duration
+}
+
+// limitedApp is an app with limits, and what it has seen.
+type limitedApp struct {
+	*app
+	limits
+	working                        chan struct{}
+	used                           map[time.Time]int // of the quota; guarded by mu
+	open, accepted, failed, queued atomic.Int64
+}
+
+func (a *limitedApp) answer(_ *app, e *event, _ http.ResponseWriter, _ *http.Request) int {
+	arrived, open := time.Now(), int(a.open.Add(1))
+	defer a.open.Add(-1)
+	switch {
+	case a.requests > 0 && open > a.requests:
+		a.failed.Add(1)
+		return http.StatusServiceUnavailable
+	case a.quota > 0 && a.use(arrived) > a.quota:
+		a.failed.Add(1)
+		return http.StatusTooManyRequests
+	case a.workers > 0:
+		a.working <- struct{}{}
+		defer func() { <-a.working }()
+		a.queued.Add(int64(time.Since(arrived)))
+	}
+	if e.Type != ignored {
+		<-time.After(200 * time.Millisecond)
+	}
+	a.accepted.Add(1)
+	return http.StatusOK
+}
+
+func (a *limitedApp) use(now time.Time) int {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.used[now.Truncate(a.period)]++
+	return a.used[now.Truncate(a.period)]
+}
+
+// connectPaused connects an app with limits under a name.
+func connectPaused(t *testing.T, p *rig.Process, name, flags string, l limits) *limitedApp {
+	a := &limitedApp{app: emptyApp(t), limits: l, working: make(chan struct{}, l.workers), used: map[time.Time]int{}}
+	server := httptest.NewUnstartedServer(a.handler(a.answer))
+	if l.connections > 0 {
+		server.Listener = netutil.LimitListener(server.Listener, l.connections)
+	}
+	server.Start()
+	t.Cleanup(func() { server.CloseClientConnections(); server.Close() })
+	p.Expect(t, 0, "connect stripe --name "+name+" --to "+server.URL+" "+flags)
+	p.Expect(t, 0, "handlers pause "+name)
+	return a
+}
+
+// backlog is a case of TestBacklog.
+type backlog struct {
+	name              string
+	limits            limits
+	instances, events int
+	lasts             time.Duration
+	later             string // the type of all but the first of an object's five events
+}
+
+// TestBacklog sends one backlog to two equal apps: one with 10 slots, and one with a max_concurrency of 64. It checks
+// what they suffer, and with -v prints their rates and waits. The two fast cases need the processors for themselves.
+func TestBacklog(t *testing.T) {
+	const short, long = time.Minute, 5 * time.Minute
+	for _, test := range []backlog{
+		{"enough workers", limits{}, 1, 20000, short, updated},
+		{"ignores most types", limits{}, 1, 80000, short, ignored},
+		{"six workers", limits{workers: 6}, 1, 10000, long, updated},
+		{"six workers, two instances", limits{workers: 6}, 2, 10000, long, updated},
+		{"fails above 14 requests", limits{requests: 14}, 1, 17000, long, updated},
+		{"accepts 14 connections", limits{connections: 14}, 1, 17000, long, updated},
+		{"100 a second", limits{quota: 100, period: time.Second}, 1, 17000, long, updated},
+		{"6000 a minute", limits{quota: 6000, period: time.Minute}, 1, 25000, long, updated},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			if test.lasts == long {
+				t.Parallel()
+			}
+			test.run(t)
+		})
+	}
+}
+
+func (b *backlog) run(t *testing.T) {
+	provider := emptyApp(t)
+	p := provider.start(b.instances)
+	apps := map[string]*limitedApp{}
+	apps["stripe"] = connectPaused(t, p, "stripe", "--secret-file "+rig.TempFile(t, secret), b.limits)
+	apps["rising"] = connectPaused(t, p, "rising", "--source stripe --max-concurrency 64", b.limits)
+	provider.sendAll("cus", b.events/5, created, b.later, b.later, b.later, b.later)
+	for name := range apps {
+		p.Expect(t, 0, "handlers resume "+name)
+	}
+	<-time.After(b.lasts)
+	incidents := map[string]int{}
+	for name, a := range apps {
+		accepted, failed, timeouts := a.accepted.Load(), a.failed.Load(), 0.0
+		for _, p := range provider.processes {
+			timeouts += p.Metric(t, `inboxd_attempts_total{class="timeout",handler="`+name+`"}`)
+		}
+		incidents[name] = provider.world.Count(t,
+			`SELECT count(*) FROM incident JOIN handler AS h ON h.id = handler_id WHERE h.name = $1`, name)
+		a.mu.Lock()
+		broken := a.outOfOrder
+		a.mu.Unlock()
+		t.Logf("%s: %.0f events a second, %s in its queue, %d of %d calls failed, %g timeouts, %d incidents, "+
+			"%d out of order", name, float64(accepted)/b.lasts.Seconds(),
+			time.Duration(a.queued.Load()/max(accepted, 1)).Round(time.Millisecond),
+			failed, accepted+failed, timeouts, incidents[name], broken)
+		if accepted == 0 || failed > accepted/100 || timeouts > 0 || broken > 0 {
+			t.Errorf("%s: want at most 1 %% of failed calls, no timeout, and no broken order", name)
+		}
+	}
+	if incidents["rising"] > incidents["stripe"] {
+		t.Errorf("the incidents are %v", incidents)
+	}
+}

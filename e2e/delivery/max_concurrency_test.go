@@ -1,0 +1,67 @@
+//go:build system
+
+package delivery_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/inboxd/inboxd/e2e/internal/rig"
+)
+
+func TestMaxConcurrencySetting(t *testing.T) {
+	t.Parallel()
+	url := rig.NewDownstream(t, nil).URL
+	_, i := connectApp(t, url, "")
+	without := i.Command(t, 0, "export")
+	if strings.Contains(without, "max_concurrency") {
+		t.Errorf("connect has set max_concurrency without its flag:\n%s", without)
+	}
+	i.Expect(t, 0, "connect stripe --dry-run --to "+url, "--max-concurrency")
+	i.Expect(t, 0, "connect stripe --dry-run --max-concurrency 64 --to "+url, "  max_concurrency: 64", "up to 320")
+	i.Expect(t, rig.ExitUsage, "handlers create plain --source app --max-concurrency 64 --to "+url, "needs pass_rejected")
+	i.Expect(t, rig.ExitUsage, "handlers change app --max-concurrency 1001", "concurrency")
+
+	i.Expect(t, 0, "handlers change app --max-concurrency 64", " 10-64 ")
+	with := rig.YAMLFile(t, "with.yaml", i.Command(t, 0, "export"))
+	i.Expect(t, 0, "handlers change app --concurrency 2", " 2-64 ", "still applies", "app --max-concurrency 0")
+	i.Expect(t, 0, "handlers change app --concurrency 100", "has no effect")
+	i.Expect(t, 0, "apply "+with, "still applies")
+	i.Expect(t, 0, "handlers change app --pass-rejected=false", "no longer has max_concurrency")
+	i.Expect(t, 0, "apply "+with, "max_concurrency")
+	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "without.yaml", without))
+	if after := i.Command(t, 0, "export"); strings.Contains(after, "max_concurrency") {
+		t.Errorf("a file without max_concurrency has left it:\n%s", after)
+	}
+}
+
+// TestSlotsRise: a handler gets a second slot, and loses it with a 429. internal/retries tests the rule itself.
+func TestSlotsRise(t *testing.T) {
+	t.Parallel()
+	var (
+		i     *rig.Instance
+		risen atomic.Bool
+	)
+	const slots = `inboxd_handler_slots{handler="app"}`
+	app := rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) {
+		// The app reads the metric itself, because the slots fall again if its answers happen to slow down.
+		if !risen.Load() && i.Metric(t, slots) == 2 && !risen.Swap(true) {
+			w.WriteHeader(http.StatusTooManyRequests)
+		}
+	})
+	_, i = connectApp(t, app.URL, " --concurrency 1 --max-concurrency 2")
+	for sent := 0; !risen.Load(); {
+		for range 50 {
+			sent++
+			rig.PostStripe(t, i, "app", storySecret, fmt.Appendf(nil, `{"id": "evt_%d", "type": "ping"}`, sent))
+		}
+		rig.Eventually(t, "the app has the events", func() bool { return app.Distinct() == sent })
+		if sent > 20000 {
+			t.Fatal("the slots don't rise")
+		}
+	}
+	rig.Eventually(t, "the slots have fallen", func() bool { return i.Metric(t, slots) == 1 })
+}

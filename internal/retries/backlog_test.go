@@ -1,0 +1,132 @@
+package retries_test
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/retries"
+)
+
+// This file simulates an app whose backlog never ends. Its instances have only the rules for slots.
+
+// busyApp takes about 200 ms. Its zero value has no limits.
+type busyApp struct {
+	takes             time.Duration
+	uneven            bool // the times are distributed exponentially
+	ignored, rejected float64
+	workers           int
+	connections       int // further requests get beyond
+	perSecond         int // further requests get beyond
+	beyond            int
+	instances, bytes  int
+}
+
+// backlogRun has what the app has seen so far.
+type backlogRun struct {
+	*world
+	app      busyApp
+	settings inbox.Handler
+	senders  []*sender
+	paused   bool
+
+	open, mostOpen             int
+	accepted, failed, timeouts int
+	inARow, mostInARow         int // failures
+	queued                     time.Duration
+	setbacks                   []retries.Setback
+}
+
+type sender struct {
+	rise     retries.Rise
+	limit    retries.Limit
+	inFlight int
+}
+
+func startBacklog(app busyApp, maxConcurrency int, seed uint64) *backlogRun {
+	b := &backlogRun{world: newWorld(&scenario{workers: app.workers}, seed), app: app, settings: *connected}
+	b.settings.MaxConcurrency = maxConcurrency
+	for n := range max(app.instances, 1) {
+		s := &sender{}
+		b.senders = append(b.senders, s)
+		b.after(time.Duration(n)*time.Duration(b.chance.Int64N(int64(5*time.Second))), func() { b.fill(s) })
+	}
+	return b
+}
+
+func (b *backlogRun) runFor(d time.Duration) *backlogRun {
+	end := b.now + d
+	for len(b.agenda) > 0 && b.agenda[0].at < end {
+		b.step()
+	}
+	b.now = end
+	return b
+}
+
+func (b *backlogRun) slots(s *sender) int {
+	return s.limit.Slots(&b.settings, s.rise.Slots(&b.settings, b.time()))
+}
+
+func (b *backlogRun) fill(s *sender) {
+	for !b.paused && s.inFlight < b.slots(s) {
+		s.inFlight++
+		request, result := s.rise.Send(&b.settings, b.app.bytes, b.time()), b.answer()
+		b.after(result.Duration, func() {
+			s.inFlight--
+			b.count(result)
+			s.limit.Observe(&b.settings, result, s.inFlight > 0, b.time())
+			if why := s.rise.Observe(&b.settings, request, result, b.time()); why != "" {
+				b.setbacks = append(b.setbacks, why)
+			}
+			b.fill(s)
+		})
+	}
+}
+
+func (b *backlogRun) count(r *inbox.Result) {
+	if r.Verdict == inbox.VerdictDone {
+		b.accepted, b.inARow = b.accepted+1, 0
+		return
+	}
+	b.failed, b.inARow, b.mostInARow = b.failed+1, b.inARow+1, max(b.mostInARow, b.inARow+1)
+	if r.Class == inbox.ClassTimeout {
+		b.timeouts++
+	}
+}
+
+func failure(status int) *inbox.Result {
+	if status == hangs {
+		return &inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassTimeout, Duration: timeout}
+	}
+	return &inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassStatus, ResponseStatus: status, Duration: quickly}
+}
+
+func (b *backlogRun) answer() *inbox.Result {
+	app, second := &b.app, b.now.Truncate(time.Second)
+	b.admitted[second]++
+	factor := 0.9 + b.chance.Float64()/5
+	switch {
+	case app.connections > 0 && b.open >= app.connections, app.perSecond > 0 && b.admitted[second] > app.perSecond:
+		return failure(app.beyond)
+	case b.chance.Float64() < app.rejected:
+		return failure(500)
+	case b.chance.Float64() < app.ignored:
+		factor = 0.01
+	case app.uneven:
+		factor = b.chance.ExpFloat64()
+	}
+	takes := time.Duration(factor * float64(cmp.Or(app.takes, 200*time.Millisecond)))
+	if app.workers > 0 {
+		worker := slices.Index(b.workerFree, slices.Min(b.workerFree))
+		wait := max(b.workerFree[worker]-b.now, 0)
+		b.queued, takes = b.queued+wait, takes+wait
+		b.workerFree[worker] = b.now + takes
+	}
+	b.open, b.mostOpen = b.open+1, max(b.mostOpen, b.open+1)
+	b.after(takes, func() { b.open-- })
+	if takes > timeout {
+		return failure(hangs)
+	}
+	return &inbox.Result{Verdict: inbox.VerdictDone, Duration: takes}
+}

@@ -1,0 +1,148 @@
+package retries_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/retries"
+)
+
+// TestRise compares five minutes with a max_concurrency of 64 and without one. With -v, it prints the figures.
+func TestRise(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		app  busyApp
+		rate float64 // the least multiple
+	}{
+		"enough workers":                  {busyApp{}, 5},
+		"uneven answers":                  {busyApp{uneven: true}, 3},
+		"answers of 2 s":                  {busyApp{takes: 2 * time.Second}, 3},
+		"ignores most types":              {busyApp{ignored: 0.8}, 3},
+		"rejects a few events":            {busyApp{rejected: 0.01}, 3},
+		"rejects a type":                  {busyApp{rejected: 0.15}, 3},
+		"six workers":                     {busyApp{workers: 6}, 0.99},
+		"six workers, uneven":             {busyApp{workers: 6, uneven: true}, 0.99},
+		"six workers, ignores most types": {busyApp{workers: 6, ignored: 0.8}, 0.99},
+		"six workers, two instances":      {busyApp{workers: 6, instances: 2}, 0.99},
+		"six workers, eight instances":    {busyApp{workers: 6, instances: 8}, 0.99},
+		"one slow worker":                 {busyApp{workers: 1, takes: 2 * time.Second}, 0.99},
+		"14 connections":                  {busyApp{connections: 14, beyond: 503}, 0.99},
+		"14 connections to its database":  {busyApp{connections: 14, beyond: 500}, 0.99},
+		"44 connections":                  {busyApp{connections: 44, beyond: 503}, 2},
+		"a quota":                         {busyApp{perSecond: 100, beyond: 429}, 0.99},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			const runs = 4
+			var rate, wait, failed float64
+			for seed := *firstSeed; seed < *firstSeed+runs; seed++ {
+				got := startBacklog(test.app, 64, seed).runFor(5 * time.Minute)
+				fixed := startBacklog(test.app, 0, seed).runFor(5 * time.Minute)
+				rate += float64(got.accepted) / float64(fixed.accepted) / runs
+				wait += float64(got.queued) / float64(max(fixed.queued, 1)) / runs
+				failed += float64(got.failed) / float64(got.failed+got.accepted) / runs
+				opensBreaker := got.mostInARow >= breakerFailures && test.app.beyond == 503
+				if got.timeouts > 0 || opensBreaker || got.mostOpen > 64*len(got.senders) {
+					t.Errorf("seed %d: %d timeouts, %d failures in a row, %d requests at once",
+						seed, got.timeouts, got.mostInARow, got.mostOpen)
+				}
+			}
+			t.Logf("%.2f times the rate, %.2f times the wait, %.2f %% failed", rate, wait, 100*failed)
+			if rate < test.rate || wait > 1.5 || failed > test.app.rejected+0.005 {
+				t.Errorf("want %g times the rate, at most 1.5 times the wait, and under 0.5 %% of further failures", test.rate)
+			}
+		})
+	}
+}
+
+func TestASetbackLasts(t *testing.T) {
+	t.Parallel()
+	for status, why := range map[int]retries.Setback{
+		429: retries.TooManyRequests, 500: retries.MoreFailures, refused: retries.MoreFailures, hangs: retries.Overdue,
+	} {
+		b := startBacklog(busyApp{connections: 14, beyond: status}, 64, 1).runFor(time.Minute)
+		if len(b.setbacks) == 0 || b.setbacks[0] != why {
+			t.Errorf("%d: the setbacks are %q, want %q", status, b.setbacks, why)
+		}
+		b.app, b.mostOpen = busyApp{}, 0
+		if b.runFor(13*time.Minute).mostOpen != 10 {
+			t.Errorf("%d: %d requests at once during the setback", status, b.mostOpen)
+		}
+		if b.runFor(4*time.Minute).mostOpen != 64 {
+			t.Errorf("%d: %d requests at once after the setback", status, b.mostOpen)
+		}
+	}
+}
+
+func TestAChangeEndsASetback(t *testing.T) {
+	t.Parallel()
+	b := startBacklog(busyApp{connections: 14, beyond: 429}, 64, 1).runFor(time.Minute)
+	b.app, b.settings.UpdatedAt = busyApp{}, b.time()
+	if b.runFor(20*time.Second).mostOpen != 64 {
+		t.Errorf("%d requests at once, want 64", b.mostOpen)
+	}
+}
+
+// TestNoRiseJustAfterAnOutage also covers an open breaker, which may send nothing for a long time before the recovery.
+func TestNoRiseJustAfterAnOutage(t *testing.T) {
+	t.Parallel()
+	for _, silence := range []time.Duration{0, 2 * time.Minute} {
+		b := startBacklog(busyApp{rejected: 1}, 64, 1).runFor(time.Minute)
+		b.paused = true
+		b.runFor(silence)
+		b.app, b.paused = busyApp{}, false
+		if b.fill(b.senders[0]); b.runFor(10*time.Second).mostOpen != 10 {
+			t.Errorf("%d requests at once in the first 10 s", b.mostOpen)
+		}
+		if b.runFor(20*time.Second).mostOpen != 64 {
+			t.Errorf("%d requests at once after 30 s", b.mostOpen)
+		}
+	}
+}
+
+func TestRisenSlotsFall(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		change func(*backlogRun)
+		within time.Duration
+	}{
+		"the backlog ends":       {func(b *backlogRun) { b.paused = true }, 61 * time.Second},
+		"the app slows down":     {func(b *backlogRun) { b.app.takes = time.Second }, 5 * time.Second},
+		"the app fails":          {func(b *backlogRun) { b.app.rejected = 1 }, time.Second},
+		"the handler is changed": {func(b *backlogRun) { b.settings.UpdatedAt = b.time() }, 0},
+	} {
+		b := startBacklog(busyApp{}, 64, 1).runFor(20 * time.Second)
+		before := b.slots(b.senders[0])
+		test.change(b)
+		if got := []int{before, b.runFor(test.within).slots(b.senders[0])}; !slices.Equal(got, []int{64, 10}) {
+			t.Errorf("%s: the slots were %v", name, got)
+		}
+	}
+}
+
+func TestLargeBodiesEndARise(t *testing.T) {
+	t.Parallel()
+	if b := startBacklog(busyApp{bytes: 4 << 20}, 1000, 1).runFor(time.Minute); b.mostOpen != 18 {
+		t.Errorf("%d bodies of 4 MiB at once, want 18", b.mostOpen)
+	}
+}
+
+func TestUnusedSlotsDontRise(t *testing.T) {
+	t.Parallel()
+	b := startBacklog(busyApp{}, 64, 1)
+	b.senders[0].inFlight = 1 // as under a rate limit, the rule never sees the last slot in use
+	if got := b.runFor(30 * time.Second).slots(b.senders[0]); got != 10 {
+		t.Errorf("%d slots, want 10", got)
+	}
+}
+
+func TestTheLimitAppliesAboveTheConcurrency(t *testing.T) {
+	t.Parallel()
+	var limit retries.Limit
+	limit.Observe(connected, &inbox.Result{Verdict: inbox.VerdictDone, Duration: time.Second}, true, epoch)
+	if got := limit.Slots(connected, 64); got != 30 {
+		t.Errorf("with an answer a second, Slots = %d, want 30", got)
+	}
+}

@@ -1,0 +1,94 @@
+package processor
+
+import (
+	"context"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/retries"
+)
+
+// rises reports whether the handler may get more slots than its concurrency.
+func rises(h *inbox.Handler) bool { return h.PassRejected && h.MaxConcurrency > h.Concurrency }
+
+// concurrency returns how many attempts may be in flight.
+func (s *handlerState) concurrency(h *inbox.Handler) int {
+	if !h.PassRejected {
+		return h.Concurrency
+	}
+	s.limitMu.Lock()
+	defer s.limitMu.Unlock()
+	if rises(h) {
+		return s.limit.Slots(h, s.rise.Slots(h, time.Now()))
+	}
+	return s.limit.Slots(h, h.Concurrency)
+}
+
+// slots returns the number of concurrent attempts to claim deliveries for.
+func (s *handlerState) slots(h *inbox.Handler) int {
+	if readLimit := int(s.readLimit.Load()); readLimit > 0 {
+		return min(s.concurrency(h), readLimit)
+	}
+	return s.concurrency(h)
+}
+
+// send forwards a delivery, and lets the result change the handler's slots.
+func (p *Processor) send(ctx context.Context, b *batch, c inbox.Claim, m *inbox.Message) inbox.Result {
+	h, state := b.snapshot.Handler(c.Handler), b.states[c.Handler]
+	request := state.begin(h, m)
+	result := p.forward(ctx, h, b.sourceName(c), c, m)
+	if setback := state.observe(h, request, &result); setback != "" {
+		p.cfg.Logger.Info().Str("handler", h.Name).Str("reason", string(setback)).
+			Msg("a handler's slots stay below its max_concurrency for 15 minutes")
+	}
+	return result
+}
+
+func (s *handlerState) begin(h *inbox.Handler, m *inbox.Message) retries.Request {
+	if !rises(h) {
+		return retries.Request{}
+	}
+	s.limitMu.Lock()
+	defer s.limitMu.Unlock()
+	return s.rise.Send(h, len(m.Body), time.Now())
+}
+
+func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inbox.Result) retries.Setback {
+	if !h.PassRejected {
+		return ""
+	}
+	s.limitMu.Lock()
+	defer s.limitMu.Unlock()
+	now := time.Now()
+	if r.Verdict != inbox.VerdictRelease {
+		s.limit.Observe(h, r, s.slotQueue.outstanding.Load() > 1, now)
+	}
+	if !rises(h) {
+		return ""
+	}
+	return s.rise.Observe(h, request, r, now)
+}
+
+// presentSlots returns the slots of the handlers at which their number can change.
+func (p *Processor) presentSlots() map[*inbox.Handler]int {
+	snapshot, present := p.cfg.Snapshots.Current(), make(map[*inbox.Handler]int)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for id, state := range p.handlers {
+		if h := snapshot.Handler(id); h != nil && h.PassRejected && !h.Pull {
+			present[h] = state.concurrency(h)
+		}
+	}
+	return present
+}
+
+// loweredSlots returns, by handler id, the slots of the handlers that get fewer than their concurrency.
+func (p *Processor) loweredSlots() map[int64]int {
+	lowered := make(map[int64]int)
+	for h, slots := range p.presentSlots() {
+		if slots < h.Concurrency {
+			lowered[h.ID] = slots
+		}
+	}
+	return lowered
+}
