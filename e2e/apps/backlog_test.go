@@ -3,8 +3,10 @@
 package apps_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -81,7 +83,7 @@ type backlog struct {
 	limits            limits
 	instances, events int
 	lasts             time.Duration
-	later             string // the type of all but the first of an object's five events
+	ignoresMost       bool // four of five events
 }
 
 // TestBacklog sends one backlog to two equal apps: one with 10 slots, and one with a max_concurrency of 64. It checks
@@ -89,14 +91,14 @@ type backlog struct {
 func TestBacklog(t *testing.T) {
 	const short, long = time.Minute, 5 * time.Minute
 	for _, test := range []backlog{
-		{"enough workers", limits{}, 1, 20000, short, updated},
-		{"ignores most types", limits{}, 1, 80000, short, ignored},
-		{"six workers", limits{workers: 6}, 1, 10000, long, updated},
-		{"six workers, two instances", limits{workers: 6}, 2, 10000, long, updated},
-		{"fails above 14 requests", limits{requests: 14}, 1, 17000, long, updated},
-		{"accepts 14 connections", limits{connections: 14}, 1, 17000, long, updated},
-		{"100 a second", limits{quota: 100, period: time.Second}, 1, 17000, long, updated},
-		{"6000 a minute", limits{quota: 6000, period: time.Minute}, 1, 25000, long, updated},
+		{"enough workers", limits{}, 1, 20000, short, false},
+		{"ignores most types", limits{}, 1, 90000, short, true},
+		{"six workers", limits{workers: 6}, 1, 10000, long, false},
+		{"six workers and two instances", limits{workers: 6}, 2, 10000, long, false},
+		{"fails above 14 requests", limits{requests: 14}, 1, 17000, long, false},
+		{"accepts 14 connections", limits{connections: 14}, 1, 17000, long, false},
+		{"100 a second", limits{quota: 100, period: time.Second}, 1, 17000, long, false},
+		{"6000 a minute", limits{quota: 6000, period: time.Minute}, 1, 25000, long, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if test.lasts == long {
@@ -113,24 +115,36 @@ func (b *backlog) run(t *testing.T) {
 	apps := map[string]*limitedApp{}
 	apps["stripe"] = connectPaused(t, p, "stripe", "--secret-file "+rig.TempFile(t, secret), b.limits)
 	apps["rising"] = connectPaused(t, p, "rising", "--source stripe --max-concurrency 64", b.limits)
-	provider.sendAll("cus", b.events/5, created, b.later, b.later, b.later, b.later)
+	for group := range b.events / 40 {
+		types := slices.Repeat([]string{updated}, 5)
+		if b.ignoresMost {
+			types = slices.Repeat([]string{ignored}, 5)
+			types[group%5] = updated
+		}
+		provider.sendAll(fmt.Sprint("cus", group, "_"), 8, types...)
+	}
 	for name := range apps {
 		p.Expect(t, 0, "handlers resume "+name)
 	}
-	<-time.After(b.lasts)
-	incidents := map[string]int{}
+	// Both handlers get a warning that they are behind. Its incident would change if there were more trouble.
+	const trouble = `SELECT count(*) FROM incident WHERE name = $1 AND (kind, severity) <> ('handler_behind', 'warning')`
+	incidents, began := map[string]int{}, time.Now()
+	for time.Since(began) < b.lasts {
+		<-time.After(time.Second)
+		for name := range apps {
+			incidents[name] = max(incidents[name], provider.world.Count(t, trouble, name))
+		}
+	}
 	for name, a := range apps {
 		accepted, failed, timeouts := a.accepted.Load(), a.failed.Load(), 0.0
 		for _, p := range provider.processes {
 			timeouts += p.Metric(t, `inboxd_attempts_total{class="timeout",handler="`+name+`"}`)
 		}
-		incidents[name] = provider.world.Count(t,
-			`SELECT count(*) FROM incident JOIN handler AS h ON h.id = handler_id WHERE h.name = $1`, name)
 		a.mu.Lock()
 		broken := a.outOfOrder
 		a.mu.Unlock()
-		t.Logf("%s: %.0f events a second, %s in its queue, %d of %d calls failed, %g timeouts, %d incidents, "+
-			"%d out of order", name, float64(accepted)/b.lasts.Seconds(),
+		t.Logf("%s: %.0f events a second, %s in its queue, %d of %d calls failed, %g timeouts, %d other incidents, "+
+			"%d out of order", name, float64(accepted)/time.Since(began).Seconds(),
 			time.Duration(a.queued.Load()/max(accepted, 1)).Round(time.Millisecond),
 			failed, accepted+failed, timeouts, incidents[name], broken)
 		if accepted == 0 || failed > accepted/100 || timeouts > 0 || broken > 0 {
