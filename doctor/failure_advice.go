@@ -36,6 +36,9 @@ func (f finding) adviseOnFailure(h *inbox.Handler, failure string) bool {
 			"Otherwise discard the delivery."
 	case strings.HasPrefix(failure, noAnswer):
 		f.Effect += " The app may have done the work after inboxd stopped waiting, and each retry may repeat it."
+		if h.MaxConcurrency > h.Concurrency {
+			f.Effect += " If the requests have waited in its own queue, lower --max-concurrency."
+		}
 		unchanged := strings.HasPrefix(failure, noAnswer+h.Timeout.String())
 		if unchanged && h.Timeout < maxTimeout {
 			f.Effect += " If it needs more time, raise --timeout first."

@@ -116,3 +116,14 @@ func TestAdviceForABacklogWith429(t *testing.T) {
 		}
 	}
 }
+
+// The vitals look at few deliveries, so in a large backlog they may have no failure to quote.
+func TestNoEmptyFailureIsQuoted(t *testing.T) {
+	t.Parallel()
+	for _, f := range findingsAfter(t, time.Minute, "") {
+		quotesNothing := strings.HasSuffix(f.Problem, ":.") || strings.Contains(f.Effect, ": .")
+		if quotesNothing && f.Kind != "breaker_open" { // a breaker has its own reason
+			t.Errorf("%s: %s %s", f.Kind, f.Problem, f.Effect)
+		}
+	}
+}

@@ -173,7 +173,7 @@ const fixThenRetry = " After you fix the handler, retry its deliveries."
 
 // latestFailure returns a sentence about a failed delivery, with a space before it, or "".
 func (m *handlerVitals) latestFailure() string {
-	if m.Backlog[inbox.Failed].N == 0 {
+	if m.Backlog[inbox.Failed].N == 0 || m.failed.Error == "" { // a large backlog can hide it from the vitals
 		return ""
 	}
 	return " The latest failure was: " + sentence(m.failed.Error)
@@ -316,9 +316,12 @@ func (v *verdict) deliveriesFailed(h *inbox.Handler, m *handlerVitals) {
 	if waiting := m.Backlog[inbox.Waiting]; waiting.N > 0 {
 		effect += " " + formatCount(waiting, "delivery waits", "deliveries wait") + " behind others with the same key."
 	}
-	f := v.report(severityWarning, kind, fmt.Sprintf("%s failed at the handler %s: %s",
-		formatCount(m.Backlog[inbox.Failed], "delivery has", "deliveries have"), h.Name, m.failed.Error),
-		effect+" inboxd will retry the failed deliveries by "+formatTime(m.failed.Next)+".")
+	problem := formatCount(m.Backlog[inbox.Failed], "delivery has", "deliveries have") + " failed at the handler " + h.Name
+	if m.failed.Error != "" { // see latestFailure
+		problem += ": " + m.failed.Error
+		effect += " inboxd will retry the failed deliveries by " + formatTime(m.failed.Next) + "."
+	}
+	f := v.report(severityWarning, kind, problem, effect)
 	if !f.adviseOnFailure(h, m.failed.Error) {
 		f.Effect += " You can also retry them now."
 	}

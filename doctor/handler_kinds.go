@@ -66,25 +66,25 @@ func alertBehind(f finding, h *inbox.Handler, unanswered time.Duration) {
 
 // raiseLimit suggests a higher rate limit, or more slots if the handler has no such limit.
 func raiseLimit(f finding, h *inbox.Handler) {
-	const mostSlots = 1000
+	const manual = "see the manual: docs/handlers.md#a-faster-backlog"
+	change, doubled := "inboxd handlers change "+h.Name, min(2*h.Concurrency, 1000)
 	f.Effect += " If the handler can take more load, raise its limit."
-	var change string
 	switch {
 	case h.RateLimit > 0:
-		change = fmt.Sprintf("--rate-limit %g", 2*h.RateLimit)
+		f.addCommand(fmt.Sprintf("%s --rate-limit %g", change, 2*h.RateLimit))
 	case !h.PassRejected: // that also changes the order, so it isn't part of the command
 		f.Effect += " With --pass-rejected, --max-concurrency would raise it only while the handler keeps up."
-		change = fmt.Sprintf("--concurrency %d", min(2*h.Concurrency, mostSlots))
-	case h.MaxConcurrency > h.Concurrency:
-		f.Effect += fmt.Sprintf(" That helps only if the metric inboxd_handler_slots reaches %d. "+
-			"Otherwise, see the manual: docs/handlers.md#a-faster-backlog", h.MaxConcurrency)
-		change = fmt.Sprintf("--max-concurrency %d", min(2*h.MaxConcurrency, mostSlots))
+		f.addCommand(fmt.Sprintf("%s --concurrency %d", change, doubled))
+	case h.MaxConcurrency > h.Concurrency: // only the instances know whether the maximum is the limit
+		f.Effect += fmt.Sprintf(" A higher --max-concurrency helps only if the metric inboxd_handler_slots mostly shows %d. "+
+			"If requests take over %s, only --concurrency or --timeout does. For other causes, %s",
+			h.MaxConcurrency, rounded(h.Timeout/3), manual)
 	default:
-		f.Effect += " With --max-concurrency, inboxd sends more at a time only while the answers don't slow down or fail. " +
-			"To choose the number, see the manual: docs/handlers.md#a-faster-backlog"
-		change = fmt.Sprintf("--max-concurrency %d", min(4*h.Concurrency, mostSlots))
+		f.Effect += fmt.Sprintf(" With --max-concurrency, inboxd sends more at a time only while the answers don't slow "+
+			"down or fail. If requests take over %s, raise --concurrency instead. To choose the number, %s",
+			rounded(h.Timeout/3), manual)
+		f.addCommand(fmt.Sprintf("%s --max-concurrency %d", change, doubled))
 	}
-	f.addCommand("inboxd handlers change " + h.Name + " " + change)
 }
 
 func queueFailing(f finding, h *inbox.Handler) {

@@ -51,8 +51,8 @@ func TestAdviceForALimitedHandler(t *testing.T) {
 	}{
 		{"limited", inbox.Handler{Concurrency: 10, PassRejected: true}, true, ""},
 		{"with a rate", inbox.Handler{Concurrency: 10, PassRejected: true, RateLimit: 1}, true, "--rate-limit 2"},
-		{"concurrency lowered since", inbox.Handler{Concurrency: 3, PassRejected: true}, false, "--max-concurrency 12"},
-		{"rising", inbox.Handler{Concurrency: 3, MaxConcurrency: 20, PassRejected: true}, false, "--max-concurrency 40"},
+		{"concurrency lowered since", inbox.Handler{Concurrency: 3, PassRejected: true}, false, "--max-concurrency 6"},
+		{"rising", inbox.Handler{Concurrency: 3, MaxConcurrency: 20, PassRejected: true}, false, ""},
 		{"pass_rejected turned off since", inbox.Handler{Concurrency: 10}, false, "--concurrency 20"},
 	} {
 		found := assessLimited(test.handler, tally.Limit{Instances: 1, Fewest: 3, Most: 3}, 99).Findings

@@ -229,6 +229,9 @@ func (db *DB) scanHandler(row pgx.CollectableRow) (*inbox.Handler, error) {
 		&sealedURL, &h.PauseReason, &openedAt, &openFor, &polledAt, &h.BothHeaderNames, &h.SecretGrants,
 	}
 	err := row.Scan(append(to, pg.Fields(inbox.HandlerSettings(&h))...)...)
+	if !h.PassRejected { // an earlier release may have turned that off
+		h.MaxConcurrency = 0
+	}
 	if openedAt != nil {
 		h.OpenBreaker = &inbox.OpenBreaker{HandlerID: h.ID, OpenedAt: *openedAt, Reason: *openFor}
 	}

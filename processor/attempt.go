@@ -96,7 +96,11 @@ func (p *Processor) dispatch(workCtx context.Context, b *batch, messages map[int
 func (p *Processor) serve(workCtx context.Context, state *handlerState, t queuedDelivery) {
 	growStack()
 	for ok := true; ok; {
-		p.finish(t.batch, p.attempt(workCtx, t.batch, t.claim, t.message))
+		result := p.attempt(workCtx, t.batch, t.claim, t.message)
+		p.finish(t.batch, result)
+		if result.Verdict == inbox.VerdictRetry || result.Verdict == inbox.VerdictPermanent {
+			p.pauseSlot(state)
+		}
 		t, ok = state.slotQueue.passSlot(state.concurrency(t.batch.snapshot.Handler(t.claim.Handler)))
 	}
 }

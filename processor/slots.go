@@ -69,6 +69,19 @@ func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inb
 	return s.rise.Observe(h, request, r, now)
 }
 
+// pauseSlot keeps a slot unused after a failure, if a rise calls for that. It doesn't delay a stop.
+func (p *Processor) pauseSlot(state *handlerState) {
+	state.limitMu.Lock()
+	pause := state.rise.Pause(time.Now())
+	state.limitMu.Unlock()
+	if pause > 0 {
+		select {
+		case <-time.After(pause):
+		case <-p.stopped:
+		}
+	}
+}
+
 // presentSlots returns the slots of the handlers at which their number can change.
 func (p *Processor) presentSlots() map[*inbox.Handler]int {
 	snapshot, present := p.cfg.Snapshots.Current(), make(map[*inbox.Handler]int)

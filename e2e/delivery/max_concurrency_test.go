@@ -15,7 +15,7 @@ import (
 func TestMaxConcurrencySetting(t *testing.T) {
 	t.Parallel()
 	url := rig.NewDownstream(t, nil).URL
-	_, i := connectApp(t, url, "")
+	w, i := connectApp(t, url, "")
 	without := i.Command(t, 0, "export")
 	if strings.Contains(without, "max_concurrency") {
 		t.Errorf("connect has set max_concurrency without its flag:\n%s", without)
@@ -36,6 +36,9 @@ func TestMaxConcurrencySetting(t *testing.T) {
 	if after := i.Command(t, 0, "export"); strings.Contains(after, "max_concurrency") {
 		t.Errorf("a file without max_concurrency has left it:\n%s", after)
 	}
+
+	w.Exec(t, `UPDATE handler SET max_concurrency = 64, pass_rejected = false`) // as 0.4.3 can leave it
+	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "rollback.yaml", i.Command(t, 0, "export")))
 }
 
 // TestSlotsRise: a handler gets a second slot, and loses it with a 429. internal/retries tests the rule itself.

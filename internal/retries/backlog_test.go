@@ -18,7 +18,8 @@ type busyApp struct {
 	ignored, rejected float64
 	workers           int
 	connections       int // further requests get beyond
-	perSecond         int // further requests get beyond
+	quota             int // for each period; further requests get beyond
+	period            time.Duration
 	beyond            int
 	instances, bytes  int
 }
@@ -73,14 +74,22 @@ func (b *backlogRun) fill(s *sender) {
 		s.inFlight++
 		request, result := s.rise.Send(&b.settings, b.app.bytes, b.time()), b.answer()
 		b.after(result.Duration, func() {
-			s.inFlight--
 			b.count(result)
-			s.limit.Observe(&b.settings, result, s.inFlight > 0, b.time())
+			s.limit.Observe(&b.settings, result, s.inFlight > 1, b.time())
 			if why := s.rise.Observe(&b.settings, request, result, b.time()); why != "" {
 				b.setbacks = append(b.setbacks, why)
 			}
-			b.fill(s)
+			b.freeSlot(&s.rise, result, func() { s.inFlight--; b.fill(s) })
 		})
+	}
+}
+
+// freeSlot calls free when the slot of a finished request may be used again.
+func (w *world) freeSlot(rise *retries.Rise, r *inbox.Result, free func()) {
+	if pause := rise.Pause(w.time()); pause > 0 && r.Verdict != inbox.VerdictDone {
+		w.after(pause, free)
+	} else {
+		free()
 	}
 }
 
@@ -103,11 +112,11 @@ func failure(status int) *inbox.Result {
 }
 
 func (b *backlogRun) answer() *inbox.Result {
-	app, second := &b.app, b.now.Truncate(time.Second)
-	b.admitted[second]++
+	app, period := &b.app, b.now.Truncate(cmp.Or(b.app.period, time.Hour))
+	b.admitted[period]++
 	factor := 0.9 + b.chance.Float64()/5
 	switch {
-	case app.connections > 0 && b.open >= app.connections, app.perSecond > 0 && b.admitted[second] > app.perSecond:
+	case app.connections > 0 && b.open >= app.connections, app.quota > 0 && b.admitted[period] > app.quota:
 		return failure(app.beyond)
 	case b.chance.Float64() < app.rejected:
 		return failure(500)

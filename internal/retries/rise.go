@@ -13,12 +13,16 @@ const (
 	// riseStep is how many slots are added within the time of one answer. If all their requests fail, that is still too
 	// few to open the breaker.
 	riseStep = 4
-	// riseBytes is the size of the bodies in flight at which no further slot is added.
+	// riseBytes is the size of the bodies in flight from which added slots are taken back.
 	riseBytes = 64 << 20
 
 	restAnswers  = 150 // a rest lasts as long as this many answers, and at least a minute
 	afterOutage  = 10 * time.Second
 	afterSetback = 15 * time.Minute
+
+	// A rise may use up a quota that answers 500. No breaker opens then, and quick failures would run through the whole
+	// backlog. So for quotaPeriod after a rise, a slot pauses after each failure that is one too many.
+	quotaPeriod, quotaPause = time.Minute, 3 * time.Second
 
 	// Failures per accepted message. More than the usual ones end a rise, and more than tolerated are an outage.
 	unnoticedFailures, toleratedFailures = 0.01, 0.2
@@ -42,6 +46,7 @@ type Rise struct {
 	inFlight  []Request // oldest first
 	bytes     int       // of their bodies
 	fullAt    time.Time // when all slots were last in use
+	risenAt   time.Time // when a request was last sent with more slots than the concurrency
 	changedAt time.Time // of the handler
 	strain    float64   // failures raise it and acceptances lower it; 1 is too much
 
@@ -66,9 +71,7 @@ type Request struct {
 // Slots returns how many requests may be in flight, unless a Limit allows fewer.
 func (r *Rise) Slots(h *inbox.Handler, now time.Time) int {
 	changed := h.UpdatedAt.After(r.changedAt)
-	if changed {
-		r.changedAt, r.ceilingUntil = h.UpdatedAt, time.Time{}
-	}
+	r.changedAt = instant.Latest(r.changedAt, h.UpdatedAt)
 	rested := !r.restUntil.IsZero() && now.After(r.restUntil)
 	if changed || rested || now.Sub(r.fullAt) > max(time.Minute, h.Timeout) {
 		r.beginAgain(now)
@@ -80,14 +83,32 @@ func (r *Rise) Slots(h *inbox.Handler, now time.Time) int {
 func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 	request := Request{at: now, slots: r.Slots(h, now), bytes: bytes}
 	r.inFlight, r.bytes = append(r.inFlight, request), r.bytes+bytes
-	if len(r.inFlight) < request.slots {
-		return request
+	if request.slots > h.Concurrency {
+		r.risenAt = now
 	}
-	r.fullAt = now
-	if request.slots < r.goal && r.current.accepted >= request.slots/2 && r.bytes < riseBytes {
+	full := len(r.inFlight) >= request.slots
+	if full {
+		r.fullAt = now
+	}
+	switch {
+	case r.bytes >= riseBytes:
+		r.slots, r.goal = min(r.slots, riseBytes/(r.bytes/len(r.inFlight))), 0
+	case full && request.slots < r.goal && r.current.accepted >= request.slots/2:
 		r.slots, r.current = min(request.slots+riseStep, r.goal), round{since: now}
 	}
 	return request
+}
+
+// Pause returns how long a slot stays unused after a failure.
+func (r *Rise) Pause(now time.Time) time.Duration {
+	if r.quotaSeemsUsedUp(now) {
+		return quotaPause
+	}
+	return 0
+}
+
+func (r *Rise) quotaSeemsUsedUp(now time.Time) bool {
+	return r.strain == 1 && now.Sub(r.risenAt) < quotaPeriod
 }
 
 // Observe takes the result of a request. If that causes a setback, it returns the reason.
@@ -138,7 +159,7 @@ func (r *Rise) judge(h *inbox.Handler, slots int, oldest Request, now time.Time)
 	complete := r.current.complete(slots, now) && !oldest.at.Before(r.current.since)
 	switch {
 	case risen && r.current.slowerThan(&r.base, complete):
-		r.slots, r.former = r.former, 0
+		r.slots, r.former = min(r.former, slots), 0
 		r.rest(now)
 	case !complete:
 		return
@@ -165,14 +186,20 @@ func (r *Rise) retreat(h *inbox.Handler, why Setback, request Request, now time.
 	if request.slots > h.Concurrency {
 		return r.setBack(why, request.slots/2, now)
 	}
+	if r.quotaSeemsUsedUp(now) {
+		return r.setBack(why, h.Concurrency, now)
+	}
 	r.beginAgain(now.Add(afterOutage))
 	return ""
 }
 
-// setBack returns why, unless it only confirms the setback that applies.
+// setBack returns why, unless it only continues the latest setback.
 func (r *Rise) setBack(why Setback, ceiling int, now time.Time) Setback {
-	if now.Before(r.ceilingUntil) && ceiling >= r.ceiling {
-		why, ceiling = "", r.ceiling
+	if now.Before(r.ceilingUntil) {
+		if ceiling >= r.ceiling || now.Before(r.current.since) {
+			why = ""
+		}
+		ceiling = min(ceiling, r.ceiling)
 	}
 	r.ceiling, r.ceilingUntil = ceiling, now.Add(afterSetback)
 	r.beginAgain(now.Add(afterOutage))

@@ -31,7 +31,7 @@ func TestRise(t *testing.T) {
 		"14 connections":                  {busyApp{connections: 14, beyond: 503}, 0.99},
 		"14 connections to its database":  {busyApp{connections: 14, beyond: 500}, 0.99},
 		"44 connections":                  {busyApp{connections: 44, beyond: 503}, 2},
-		"a quota":                         {busyApp{perSecond: 100, beyond: 429}, 0.99},
+		"a quota":                         {busyApp{quota: 100, period: time.Second, beyond: 429}, 0.99},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -67,6 +67,7 @@ func TestASetbackLasts(t *testing.T) {
 			t.Errorf("%d: the setbacks are %q, want %q", status, b.setbacks, why)
 		}
 		b.app, b.mostOpen = busyApp{}, 0
+		b.settings.UpdatedAt = b.time() // an operator who pauses the handler or lowers its maximum doesn't want more load
 		if b.runFor(13*time.Minute).mostOpen != 10 {
 			t.Errorf("%d: %d requests at once during the setback", status, b.mostOpen)
 		}
@@ -76,12 +77,12 @@ func TestASetbackLasts(t *testing.T) {
 	}
 }
 
-func TestAChangeEndsASetback(t *testing.T) {
+// TestAQuotaThatAnswers500: ten slots use half of the quota, and no breaker would end the failures.
+func TestAQuotaThatAnswers500(t *testing.T) {
 	t.Parallel()
-	b := startBacklog(busyApp{connections: 14, beyond: 429}, 64, 1).runFor(time.Minute)
-	b.app, b.settings.UpdatedAt = busyApp{}, b.time()
-	if b.runFor(20*time.Second).mostOpen != 64 {
-		t.Errorf("%d requests at once, want 64", b.mostOpen)
+	b := startBacklog(busyApp{quota: 6000, period: time.Minute, beyond: 500}, 64, 1).runFor(61 * time.Second)
+	if first := b.failed; first == 0 || first > 200 || b.runFor(10*time.Minute).failed > first {
+		t.Errorf("%d requests failed in the first minute, and %d in all; want up to 200, and none later", first, b.failed)
 	}
 }
 
@@ -122,10 +123,15 @@ func TestRisenSlotsFall(t *testing.T) {
 	}
 }
 
-func TestLargeBodiesEndARise(t *testing.T) {
+func TestLargeBodiesGetFewSlots(t *testing.T) {
 	t.Parallel()
-	if b := startBacklog(busyApp{bytes: 4 << 20}, 1000, 1).runFor(time.Minute); b.mostOpen != 18 {
-		t.Errorf("%d bodies of 4 MiB at once, want 18", b.mostOpen)
+	for _, smallFor := range []time.Duration{0, 20 * time.Second} {
+		b := startBacklog(busyApp{}, 64, 1).runFor(smallFor)
+		b.app.bytes = 4 << 20
+		b.runFor(time.Second).mostOpen = 0
+		if b.runFor(2*time.Minute).mostOpen != 16 {
+			t.Errorf("after small bodies for %s, %d of 4 MiB are in flight, want 16", smallFor, b.mostOpen)
+		}
 	}
 }
 
