@@ -21,8 +21,9 @@ const (
 	afterSetback = 15 * time.Minute
 
 	// A rise may use up a quota that answers 500. No breaker opens then, and quick failures would run through the whole
-	// backlog. So for quotaPeriod after a rise, a slot pauses after each failure that is one too many.
+	// backlog. So for quotaPeriod after a rise, slots pause while that backlog fails.
 	quotaPeriod, quotaPause = time.Minute, 3 * time.Second
+	backlogAge              = 5 * time.Second // a delivery that has been due for so long is part of a backlog
 
 	// Failures per accepted message. More than the usual ones end a rise, and more than tolerated are an outage.
 	unnoticedFailures, toleratedFailures = 0.01, 0.2
@@ -46,7 +47,7 @@ type Rise struct {
 	inFlight  []Request // oldest first
 	bytes     int       // of their bodies
 	fullAt    time.Time // when all slots were last in use
-	risenAt   time.Time // when a request was last sent with more slots than the concurrency
+	risenAt   time.Time // when an added slot was last used
 	changedAt time.Time // of the handler
 	strain    float64   // failures raise it and acceptances lower it; 1 is too much
 
@@ -66,6 +67,7 @@ type climb struct {
 type Request struct {
 	at           time.Time
 	slots, bytes int
+	added        bool // it has needed an added slot
 }
 
 // Slots returns how many requests may be in flight, unless a Limit allows fewer.
@@ -81,9 +83,9 @@ func (r *Rise) Slots(h *inbox.Handler, now time.Time) int {
 
 // Send notes a request with a body of that size. The caller must pass it to Observe.
 func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
-	request := Request{at: now, slots: r.Slots(h, now), bytes: bytes}
+	request := Request{at: now, slots: r.Slots(h, now), bytes: bytes, added: len(r.inFlight) >= h.Concurrency}
 	r.inFlight, r.bytes = append(r.inFlight, request), r.bytes+bytes
-	if request.slots > h.Concurrency {
+	if request.added {
 		r.risenAt = now
 	}
 	full := len(r.inFlight) >= request.slots
@@ -100,15 +102,19 @@ func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 }
 
 // Pause returns how long a slot stays unused after a failure.
-func (r *Rise) Pause(now time.Time) time.Duration {
-	if r.quotaSeemsUsedUp(now) {
+func (r *Rise) Pause(failure *inbox.Result, now time.Time) time.Duration {
+	if r.backlogFails(failure, now) {
 		return quotaPause
 	}
 	return 0
 }
 
-func (r *Rise) quotaSeemsUsedUp(now time.Time) bool {
-	return r.strain == 1 && now.Sub(r.risenAt) < quotaPeriod
+// backlogFails reports whether too many deliveries fail of the backlog that a rise has worked on. New messages and the
+// retries of these failures are due after it. Pauses among them would delay good messages, and would part a lane's
+// check from its probe, which breaks the order if the handler recovers in between.
+func (r *Rise) backlogFails(result *inbox.Result, now time.Time) bool {
+	inBacklog := r.risenAt.Sub(result.NextRetryTime) > backlogAge && result.ProbeUntil.IsZero()
+	return inBacklog && r.strain == 1 && now.Sub(r.risenAt) < quotaPeriod
 }
 
 // Observe takes the result of a request. If that causes a setback, it returns the reason.
@@ -121,9 +127,12 @@ func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, 
 	case result.ResponseStatus == http.StatusTooManyRequests: // a quota may count minutes, so no number is known to fit
 		return r.setBack(TooManyRequests, h.Concurrency, now)
 	case now.Sub(oldest.at) > h.Timeout/3: // a server may keep further connections waiting, and answer the others at once
-		return r.retreat(h, Overdue, oldest, now)
+		return r.retreat(Overdue, oldest, now)
 	case r.strained(result, request.slots > h.Concurrency):
-		return r.retreat(h, MoreFailures, request, now)
+		if request.slots == h.Concurrency && r.backlogFails(result, now) {
+			return r.setBack(MoreFailures, h.Concurrency, now)
+		}
+		return r.retreat(MoreFailures, request, now)
 	case !request.at.Before(r.current.since):
 		r.current.add(result)
 		r.judge(h, slots, oldest, now)
@@ -182,12 +191,9 @@ func (r *Rise) rest(now time.Time) {
 }
 
 // retreat reacts to the trouble of a request. That is a setback only if a rise may have caused it.
-func (r *Rise) retreat(h *inbox.Handler, why Setback, request Request, now time.Time) Setback {
-	if request.slots > h.Concurrency {
+func (r *Rise) retreat(why Setback, request Request, now time.Time) Setback {
+	if request.added {
 		return r.setBack(why, request.slots/2, now)
-	}
-	if r.quotaSeemsUsedUp(now) {
-		return r.setBack(why, h.Concurrency, now)
 	}
 	r.beginAgain(now.Add(afterOutage))
 	return ""

@@ -86,6 +86,39 @@ func TestAQuotaThatAnswers500(t *testing.T) {
 	}
 }
 
+// TestAnOutageWithoutABacklog: no slot pauses, and the slots rise again. Idle slots aren't blamed for the outage.
+func TestAnOutageWithoutABacklog(t *testing.T) {
+	t.Parallel()
+	b := startBacklog(busyApp{}, 64, 1).runFor(20 * time.Second)
+	b.caughtUp, b.app.rejected = true, 1
+	if b.runFor(5*time.Second).failed < 900 {
+		t.Errorf("ten slots have sent only %d requests", b.failed)
+	}
+	b.app, b.mostOpen = busyApp{}, 0
+	if b.runFor(30*time.Second).mostOpen != 32 {
+		t.Errorf("%d requests at once after the outage, want 32", b.mostOpen)
+	}
+
+	b = startBacklog(busyApp{}, 64, 1).runFor(20 * time.Second)
+	b.caughtUp = true
+	b.senders[0].inFlight += 60 // so four requests are in flight
+	b.runFor(time.Second).app.rejected = 1
+	if b.runFor(5 * time.Second); b.failed == 0 || b.setbacks != nil {
+		t.Errorf("with idle slots, %d failures have caused the setbacks %q", b.failed, b.setbacks)
+	}
+}
+
+// TestInstancesDontDriveEachOtherUp: none may take the queue of the others' rises for the app's usual pace.
+func TestInstancesDontDriveEachOtherUp(t *testing.T) {
+	t.Parallel()
+	app := busyApp{workers: 24, instances: 8}
+	got, fixed := startBacklog(app, 64, 1).runFor(30*time.Minute), startBacklog(app, 0, 1).runFor(30*time.Minute)
+	wait := float64(got.queued) / float64(fixed.queued)
+	if t.Logf("%.2f times the wait", wait); wait > 1.5 {
+		t.Error("want at most 1.5")
+	}
+}
+
 // TestNoRiseJustAfterAnOutage also covers an open breaker, which may send nothing for a long time before the recovery.
 func TestNoRiseJustAfterAnOutage(t *testing.T) {
 	t.Parallel()
