@@ -126,13 +126,17 @@ func (b *backlog) run(t *testing.T) {
 	for name := range apps {
 		p.Expect(t, 0, "handlers resume "+name)
 	}
-	// Both handlers get a warning that they are behind. Its incident would change if there were more trouble.
-	const trouble = `SELECT count(*) FROM incident WHERE name = $1 AND (kind, severity) <> ('handler_behind', 'warning')`
+	// Both handlers get one warning incident for their backlog. It may name the failed deliveries of a rise, which wait in
+	// that backlog. Other trouble would change the incident only while it lasts.
+	const (
+		ofHandler = `SELECT count(*) FROM incident WHERE name = $1`
+		trouble   = ofHandler + ` AND (severity <> 'warning' OR kind NOT IN ('handler_behind', 'deliveries_failed'))`
+	)
 	incidents, began := map[string]int{}, time.Now()
 	for time.Since(began) < b.lasts {
 		<-time.After(time.Second)
-		for name := range apps {
-			incidents[name] = max(incidents[name], provider.world.Count(t, trouble, name))
+		if provider.world.Count(t, trouble, "rising") > 0 {
+			t.Fatalf("the rise has caused trouble:\n%s", p.Command(t, 0, "incidents", "list"))
 		}
 	}
 	for name, a := range apps {
@@ -140,10 +144,11 @@ func (b *backlog) run(t *testing.T) {
 		for _, p := range provider.processes {
 			timeouts += p.Metric(t, `inboxd_attempts_total{class="timeout",handler="`+name+`"}`)
 		}
+		incidents[name] = provider.world.Count(t, ofHandler, name)
 		a.mu.Lock()
 		broken := a.outOfOrder
 		a.mu.Unlock()
-		t.Logf("%s: %.0f events a second, %s in its queue, %d of %d calls failed, %g timeouts, %d other incidents, "+
+		t.Logf("%s: %.0f events a second, %s in its queue, %d of %d calls failed, %g timeouts, %d incidents, "+
 			"%d out of order", name, float64(accepted)/time.Since(began).Seconds(),
 			time.Duration(a.queued.Load()/max(accepted, 1)).Round(time.Millisecond),
 			failed, accepted+failed, timeouts, incidents[name], broken)

@@ -109,7 +109,7 @@ func (r *Rise) Pause(failure *inbox.Result, now time.Time) time.Duration {
 	return 0
 }
 
-// backlogFails reports whether too many deliveries fail of the backlog that a rise has worked on. New messages and the
+// backlogFails reports whether too many deliveries fail in the backlog that a rise has worked on. New messages and the
 // retries of these failures are due after it. Pauses among them would delay good messages, and would part a lane's
 // check from its probe, which breaks the order if the handler recovers in between.
 func (r *Rise) backlogFails(result *inbox.Result, now time.Time) bool {
