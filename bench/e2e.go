@@ -19,7 +19,7 @@ type e2eCommand struct {
 	Size        int    `placeholder:"BYTES" help:"Send bodies of this size that consist of filler. By default, the bodies are generated events like a payment provider's, with 4.5 KB on average."`
 	Concurrency int    `default:"64" help:"Maximum number of concurrent requests to a handler."`
 	Rounds      int    `default:"5" help:"Number of rounds. The median is reported."`
-	Runs        string `default:"all" help:"The runs that follow the bare one in each round: all, none, or a list. With connect's settings: connect, slots (with --concurrency), remote (database 1 ms away), low (100 a second), key (one ordering key), slow (200 ms app), rising (its backlog, up to --concurrency). Without: ordered, three (handlers), pull, lookup (two keys), latency (at half the rate)."`
+	Runs        string `default:"all" help:"Runs after the bare one: all, none, or a list from docs/benchmarks.md."`
 	Against     string `placeholder:"FILE" type:"existingfile" help:"Another build of inboxd to compare with. It runs in turns with this one, on a database of its own."`
 
 	Spool bool `env:"-" help:"Repeat the runs with one unordered and one ordered handler with a spool that isn't needed, in the folder for temporary files."`
