@@ -126,11 +126,10 @@ func (b *backlog) run(t *testing.T) {
 	for name := range apps {
 		p.Expect(t, 0, "handlers resume "+name)
 	}
-	// Both handlers get one warning incident for their backlog. It may name the failed deliveries of a rise, which wait in
-	// that backlog. Other trouble would change the incident only while it lasts.
+	// Both handlers get a warning that they are behind. Other trouble would change that incident only while it lasts.
 	const (
 		ofHandler = `SELECT count(*) FROM incident WHERE name = $1`
-		trouble   = ofHandler + ` AND (severity <> 'warning' OR kind NOT IN ('handler_behind', 'deliveries_failed'))`
+		trouble   = ofHandler + ` AND (severity <> 'warning' OR kind <> 'handler_behind')`
 	)
 	incidents, began := map[string]int{}, time.Now()
 	for time.Since(began) < b.lasts {
