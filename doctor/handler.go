@@ -315,7 +315,7 @@ func (v *verdict) deliveriesFailed(h *inbox.Handler, m *handlerVitals) {
 	}
 	effect := "Nothing shows that the handler fails on other messages."
 	if m.Overshot {
-		effect = "Its slots have just risen and were taken back, so --max-concurrency may be too high."
+		effect = "Its --max-concurrency may be too high: inboxd has just had to take back some added slots."
 	}
 	if waiting := m.Backlog[inbox.Waiting]; waiting.N > 0 {
 		effect += " " + formatCount(waiting, "delivery waits", "deliveries wait") + " behind others with the same key."

@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -43,25 +42,6 @@ func TestTroubleAfterAnOvershoot(t *testing.T) {
 			if got.Severity == "" || got.Unproven != (test.explained && overshot == 1) {
 				t.Errorf("%s, and handler %d has overshot: the trouble of handler 1 is %+v", name, overshot, got)
 			}
-		}
-	}
-}
-
-// TestMostMessagesWaitBehindAnOvershoot: that is no failing handler, if all its latest attempts have succeeded.
-func TestMostMessagesWaitBehindAnOvershoot(t *testing.T) {
-	t.Parallel()
-	for first, want := range map[string]inbox.HealthState{"+": inbox.HealthDegraded, "-": inbox.HealthFailing} {
-		backlog := map[inbox.Status]inbox.Count{inbox.Failed: {N: 4}, inbox.Waiting: {N: 900}}
-		recent := first + strings.Repeat("+", inbox.RecentAttempts-1)
-		judge := Judge{Handlers: []*inbox.Handler{{ID: 1}}, Vitals: &inbox.Vitals{
-			Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{{HandlerID: 1, Backlog: backlog}}},
-			Activity: map[int64]inbox.Activity{1: {At: ago(1), DoneAt: ago(1), Recent: recent}},
-			Counts: tally.Counts{
-				Progress: map[int64]tally.Progress{1: {Through: 3, Missed: 36, Stuck: 4}}, Overshot: []int64{1},
-			},
-		}}
-		if got := judge.Assess(nil)[0].State; got != want {
-			t.Errorf("after the attempts %s, the handler is %s, want %s", recent, got, want)
 		}
 	}
 }

@@ -24,7 +24,6 @@ type limits struct {
 	connections int // further ones aren't accepted until one is closed
 	quota       int // for each period; further requests get 429
 	period      time.Duration
-	hidden      bool // the quota is that of an API behind the app, so the answer is 500
 }
 
 // limitedApp is an app with limits, and what it has seen.
@@ -46,9 +45,6 @@ func (a *limitedApp) answer(_ *app, e *event, _ http.ResponseWriter, _ *http.Req
 		return http.StatusServiceUnavailable
 	case a.quota > 0 && a.use(arrived) > a.quota:
 		a.failed.Add(1)
-		if a.hidden {
-			return http.StatusInternalServerError
-		}
 		return http.StatusTooManyRequests
 	case a.workers > 0:
 		a.working <- struct{}{}
@@ -111,7 +107,6 @@ func TestBacklog(t *testing.T) {
 		// Ten slots serve each of these keys within a minute, so that handler gets no incident at all.
 		{"fails above 14 requests with fewer keys", limits{requests: 14}, 1, 2400, 7, long, false},
 		{"6000 a minute with fewer keys", limits{quota: 6000, period: time.Minute}, 1, 2400, 9, long, false},
-		{"a quota that answers 500", limits{quota: 6000, period: time.Minute, hidden: true}, 1, 1200, 17, long, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if test.lasts == long {
@@ -164,12 +159,8 @@ func (b *backlog) run(t *testing.T) {
 			"%d out of order", name, float64(accepted)/time.Since(began).Seconds(),
 			time.Duration(a.queued.Load()/max(accepted, 1)).Round(time.Millisecond),
 			failed, accepted+failed, timeouts, incidents[name], broken)
-		percent := int64(1)
-		if a.hidden { // no breaker opens, so each slot keeps trying
-			percent = 2
-		}
-		if accepted == 0 || failed > accepted*percent/100 || timeouts > 0 || broken > 0 {
-			t.Errorf("%s: want at most %d %% of failed calls, no timeout, and no broken order", name, percent)
+		if accepted == 0 || failed > accepted/100 || timeouts > 0 || broken > 0 {
+			t.Errorf("%s: want at most 1 %% of failed calls, no timeout, and no broken order", name)
 		}
 	}
 	if incidents["rising"] > incidents["stripe"] {

@@ -43,10 +43,6 @@ func (m *HandlerFacts) isToBlame(h *inbox.Handler) bool {
 
 // mostlyFails reports whether most recent messages didn't get through, and retries don't make up for that.
 func (m *HandlerFacts) mostlyFails() bool {
-	// In a backlog, the messages behind a rise's few failures can outnumber the recent ones that have had their turn.
-	if m.Overshot && strings.Count(m.Recent, inbox.AttemptDone) == inbox.RecentAttempts {
-		return false
-	}
 	return m.Missed > m.Through && m.Missed >= inbox.RefusedRun && m.Stuck > 1
 }
 

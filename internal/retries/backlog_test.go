@@ -31,8 +31,7 @@ type backlogRun struct {
 	settings inbox.Handler
 	senders  []*sender
 	paused   bool
-	retrying bool // each delivery has failed before
-	atMost   int  // the requests in flight at each instance; 0 if the backlog fills all slots
+	caughtUp bool // each delivery has just become due
 
 	open, mostOpen             int
 	accepted, failed, timeouts int
@@ -72,11 +71,11 @@ func (b *backlogRun) slots(s *sender) int {
 }
 
 func (b *backlogRun) fill(s *sender) {
-	for !b.paused && s.inFlight < b.slots(s) && (b.atMost == 0 || s.inFlight < b.atMost) {
+	for !b.paused && s.inFlight < b.slots(s) {
 		s.inFlight++
 		request, result := s.rise.Send(&b.settings, b.app.bytes, b.time()), b.answer()
-		if b.retrying {
-			result.FailingFor = time.Minute
+		if b.caughtUp {
+			result.NextRetryTime = b.time()
 		}
 		b.after(result.Duration, func() {
 			b.count(result)
@@ -91,7 +90,7 @@ func (b *backlogRun) fill(s *sender) {
 
 // freeSlot calls free when the slot of a finished request may be used again.
 func (w *world) freeSlot(rise *retries.Rise, r *inbox.Result, free func()) {
-	if pause := rise.Pause(w.time()); pause > 0 && r.Verdict != inbox.VerdictDone {
+	if pause := rise.Pause(r, w.time()); pause > 0 && r.Verdict != inbox.VerdictDone {
 		w.after(pause, free)
 	} else {
 		free()
@@ -110,9 +109,6 @@ func (b *backlogRun) count(r *inbox.Result) {
 }
 
 func failure(status int) *inbox.Result {
-	if status == refused {
-		return &inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassConnection, Unreached: true, Duration: quickly}
-	}
 	if status == hangs {
 		return &inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassTimeout, Duration: timeout}
 	}

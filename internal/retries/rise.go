@@ -23,6 +23,11 @@ const (
 	// overshootLasts has time for a quota to be renewed, for a backoff, and for the retry's wait in the backlog.
 	overshootLasts = 3 * time.Minute
 
+	// A rise may use up a quota that answers 500. No breaker opens then, and quick failures would run through the whole
+	// backlog. So for quotaPeriod after a rise, slots pause while that backlog fails.
+	quotaPeriod, quotaPause = time.Minute, 3 * time.Second
+	backlogAge              = 5 * time.Second // a delivery that has been due for so long is part of a backlog
+
 	// Failures per accepted message. More than the usual ones end a rise, and more than tolerated are an outage.
 	unnoticedFailures, toleratedFailures = 0.01, 0.2
 )
@@ -48,11 +53,10 @@ type Rise struct {
 	risenAt   time.Time // when an added slot was last used
 	changedAt time.Time // of the handler
 	strain    float64   // failures raise it and acceptances lower it; 1 is too much
-	quota     quota
 
 	ceiling      int // what a setback has left
 	ceilingUntil time.Time
-	overshotAt   time.Time // risenAt of the latest setback
+	overshotAt   time.Time // risenAt of the setback that first set the ceiling
 }
 
 // climb is what a Rise forgets when it begins again.
@@ -101,26 +105,41 @@ func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 	return request
 }
 
+// Pause returns how long a slot stays unused after a failure.
+func (r *Rise) Pause(failure *inbox.Result, now time.Time) time.Duration {
+	if r.backlogFails(failure, now) {
+		return quotaPause
+	}
+	return 0
+}
+
+// backlogFails reports whether too many deliveries fail in the backlog that a rise has worked on. New messages and the
+// retries of these failures are due after it. Pauses among them would delay good messages, and would part a lane's
+// check from its probe, which breaks the order if the handler recovers in between.
+func (r *Rise) backlogFails(result *inbox.Result, now time.Time) bool {
+	inBacklog := r.risenAt.Sub(result.NextRetryTime) > backlogAge && result.ProbeUntil.IsZero()
+	return inBacklog && r.strain == 1 && now.Sub(r.risenAt) < quotaPeriod
+}
+
 // Overshot reports whether a rise has just ended in a setback, so that its failures may still wait for their retries.
-// That can't go on, because each setback at least halves the ceiling.
+// Further setbacks under the same ceiling don't extend that time.
 func (r *Rise) Overshot(now time.Time) bool { return now.Sub(r.overshotAt) < overshootLasts }
 
-// Observe takes the result of a request, and may make it ask for time. If that causes a setback, it returns the reason.
+// Observe takes the result of a request. If that causes a setback, it returns the reason.
 func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, now time.Time) Setback {
 	slots, oldest := r.Slots(h, now), r.inFlight[0]
 	at := slices.Index(r.inFlight, request)
 	r.inFlight, r.bytes = slices.Delete(r.inFlight, at, at+1), r.bytes-request.bytes
-	r.quota.count(request, result, now)
 	switch {
 	case result.Verdict == inbox.VerdictRelease:
 	case result.ResponseStatus == http.StatusTooManyRequests: // a quota may count minutes, so no number is known to fit
 		return r.setBack(TooManyRequests, h.Concurrency, now)
-	case r.overQuota(now):
-		keepOrder(result)
-		return r.setBack(MoreFailures, h.Concurrency, now)
 	case now.Sub(oldest.at) > h.Timeout/3: // a server may keep further connections waiting, and answer the others at once
 		return r.retreat(Overdue, oldest, now)
 	case r.strained(result, request.slots > h.Concurrency):
+		if request.slots == h.Concurrency && r.backlogFails(result, now) {
+			return r.setBack(MoreFailures, h.Concurrency, now)
+		}
 		return r.retreat(MoreFailures, request, now)
 	case !request.at.Before(r.current.since):
 		r.current.add(result)
@@ -195,8 +214,10 @@ func (r *Rise) setBack(why Setback, ceiling int, now time.Time) Setback {
 			why = ""
 		}
 		ceiling = min(ceiling, r.ceiling)
+	} else {
+		r.overshotAt = r.risenAt
 	}
-	r.ceiling, r.ceilingUntil, r.overshotAt = ceiling, now.Add(afterSetback), r.risenAt
+	r.ceiling, r.ceilingUntil = ceiling, now.Add(afterSetback)
 	r.beginAgain(now.Add(afterOutage))
 	return why
 }

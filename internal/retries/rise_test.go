@@ -88,7 +88,7 @@ func TestOnlyARiseOvershoots(t *testing.T) {
 		"rejects a type":     {busyApp{rejected: 0.15}, busyApp{rejected: 0.15}, 0},
 		"429 without a rise": {busyApp{connections: 9, beyond: 429}, busyApp{}, 0},
 		"429 after a rise":   {busyApp{connections: 14, beyond: 429}, busyApp{}, 3},
-		"a second setback":   {busyApp{connections: 44, beyond: 503}, busyApp{connections: 14, beyond: 503}, 5},
+		"a second setback":   {busyApp{connections: 44, beyond: 503}, busyApp{connections: 14, beyond: 503}, 3},
 	} {
 		b, minutes := startBacklog(test.app, 64, 1), 0
 		for minute := range 10 {
@@ -102,6 +102,37 @@ func TestOnlyARiseOvershoots(t *testing.T) {
 		if minutes != test.minutes {
 			t.Errorf("%s: the rise counts as overshot for %d minutes, want %d", name, minutes, test.minutes)
 		}
+	}
+}
+
+// TestAQuotaThatAnswers500: ten slots use half of the quota, and no breaker would end the failures.
+func TestAQuotaThatAnswers500(t *testing.T) {
+	t.Parallel()
+	b := startBacklog(busyApp{quota: 6000, period: time.Minute, beyond: 500}, 64, 1).runFor(61 * time.Second)
+	if first := b.failed; first == 0 || first > 200 || b.runFor(10*time.Minute).failed > first {
+		t.Errorf("%d requests failed in the first minute, and %d in all; want up to 200, and none later", first, b.failed)
+	}
+}
+
+// TestAnOutageWithoutABacklog: no slot pauses, and the slots rise again. Idle slots aren't blamed for the outage.
+func TestAnOutageWithoutABacklog(t *testing.T) {
+	t.Parallel()
+	b := startBacklog(busyApp{}, 64, 1).runFor(20 * time.Second)
+	b.caughtUp, b.app.rejected = true, 1
+	if b.runFor(5*time.Second).failed < 900 {
+		t.Errorf("ten slots have sent only %d requests", b.failed)
+	}
+	b.app, b.mostOpen = busyApp{}, 0
+	if b.runFor(30*time.Second).mostOpen != 32 {
+		t.Errorf("%d requests at once after the outage, want 32", b.mostOpen)
+	}
+
+	b = startBacklog(busyApp{}, 64, 1).runFor(20 * time.Second)
+	b.caughtUp = true
+	b.senders[0].inFlight += 60 // so four requests are in flight
+	b.runFor(time.Second).app.rejected = 1
+	if b.runFor(5 * time.Second); b.failed == 0 || b.setbacks != nil {
+		t.Errorf("with idle slots, %d failures have caused the setbacks %q", b.failed, b.setbacks)
 	}
 }
 
