@@ -60,7 +60,6 @@ func (index handlerIndex) of(h *inbox.Handler) (m handlerVitals) {
 	m.Activity, m.blocked = index.vitals.Activity[h.ID], index.blocked[h.Name]
 	m.OldestWaiting, m.Skipped, m.Progress = counts.OldestWaiting[h.ID], counts.Skipped[h.ID], counts.Progress[h.ID]
 	m.Types, m.OrderBreaks = counts.Types[h.ID], counts.OrderBreaks[h.ID]
-	m.Overshot = slices.Contains(counts.Overshot, h.ID)
 	if limit := counts.Limits[h.ID]; h.PassRejected && limit.Fewest < h.Concurrency { // a report may predate a change
 		m.limit = limit
 	}
@@ -314,9 +313,6 @@ func (v *verdict) deliveriesFailed(h *inbox.Handler, m *handlerVitals) {
 		kind = "retry_late"
 	}
 	effect := "Nothing shows that the handler fails on other messages."
-	if m.Overshot {
-		effect = "Its --max-concurrency may be too high: inboxd has just had to take back some added slots."
-	}
 	if waiting := m.Backlog[inbox.Waiting]; waiting.N > 0 {
 		effect += " " + formatCount(waiting, "delivery waits", "deliveries wait") + " behind others with the same key."
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/retries"
 )
 
@@ -96,26 +95,13 @@ func (p *Processor) presentSlots() map[*inbox.Handler]int {
 	return present
 }
 
-// reportSlots returns what health needs to know of the handlers' slots.
-func (p *Processor) reportSlots() tally.Slots {
-	report := tally.Slots{Lowered: make(map[int64]int)}
+// loweredSlots returns, by handler id, the slots of the handlers that get fewer than their concurrency.
+func (p *Processor) loweredSlots() map[int64]int {
+	lowered := make(map[int64]int)
 	for h, slots := range p.presentSlots() {
 		if slots < h.Concurrency {
-			report.Lowered[h.ID] = slots
+			lowered[h.ID] = slots
 		}
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for id, state := range p.handlers {
-		if state.overshot() {
-			report.Overshot = append(report.Overshot, id)
-		}
-	}
-	return report
-}
-
-func (s *handlerState) overshot() bool {
-	s.limitMu.Lock()
-	defer s.limitMu.Unlock()
-	return s.rise.Overshot(time.Now())
+	return lowered
 }

@@ -3,7 +3,6 @@
 package apps_test
 
 import (
-	"cmp"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -31,8 +30,7 @@ type limitedApp struct {
 	*app
 	limits
 	working                        chan struct{}
-	used                           map[int]int // of the quota, by period; guarded by mu
-	firstAt                        time.Time   // begins the first period, so that the wait for the second is longest
+	used                           map[time.Time]int // of the quota; guarded by mu
 	open, accepted, failed, queued atomic.Int64
 }
 
@@ -61,15 +59,13 @@ func (a *limitedApp) answer(_ *app, e *event, _ http.ResponseWriter, _ *http.Req
 func (a *limitedApp) use(now time.Time) int {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.firstAt = cmp.Or(a.firstAt, now)
-	period := int(now.Sub(a.firstAt) / a.period)
-	a.used[period]++
-	return a.used[period]
+	a.used[now.Truncate(a.period)]++
+	return a.used[now.Truncate(a.period)]
 }
 
 // connectPaused connects an app with limits under a name.
 func connectPaused(t *testing.T, p *rig.Process, name, flags string, l limits) *limitedApp {
-	a := &limitedApp{app: emptyApp(t), limits: l, working: make(chan struct{}, l.workers), used: map[int]int{}}
+	a := &limitedApp{app: emptyApp(t), limits: l, working: make(chan struct{}, l.workers), used: map[time.Time]int{}}
 	server := httptest.NewUnstartedServer(a.handler(a.answer))
 	if l.connections > 0 {
 		server.Listener = netutil.LimitListener(server.Listener, l.connections)
@@ -83,12 +79,11 @@ func connectPaused(t *testing.T, p *rig.Process, name, flags string, l limits) *
 
 // backlog is a case of TestBacklog.
 type backlog struct {
-	name         string
-	limits       limits
-	instances    int
-	keys, perKey int
-	lasts        time.Duration
-	ignoresMost  bool // four of five events
+	name              string
+	limits            limits
+	instances, events int
+	lasts             time.Duration
+	ignoresMost       bool // four of five events
 }
 
 // TestBacklog sends one backlog to two equal apps: one with 10 slots, and one with a max_concurrency of 64. It checks
@@ -96,17 +91,14 @@ type backlog struct {
 func TestBacklog(t *testing.T) {
 	const short, long = time.Minute, 5 * time.Minute
 	for _, test := range []backlog{
-		{"enough workers", limits{}, 1, 4000, 5, short, false},
-		{"ignores most types", limits{}, 1, 18000, 5, short, true},
-		{"six workers", limits{workers: 6}, 1, 2000, 5, long, false},
-		{"six workers and two instances", limits{workers: 6}, 2, 2000, 5, long, false},
-		{"fails above 14 requests", limits{requests: 14}, 1, 3400, 5, long, false},
-		{"accepts 14 connections", limits{connections: 14}, 1, 3400, 5, long, false},
-		{"100 a second", limits{quota: 100, period: time.Second}, 1, 3400, 5, long, false},
-		{"6000 a minute", limits{quota: 6000, period: time.Minute}, 1, 5000, 5, long, false},
-		// Ten slots serve each of these keys within a minute, so that handler gets no incident at all.
-		{"fails above 14 requests with fewer keys", limits{requests: 14}, 1, 2400, 7, long, false},
-		{"6000 a minute with fewer keys", limits{quota: 6000, period: time.Minute}, 1, 2400, 9, long, false},
+		{"enough workers", limits{}, 1, 20000, short, false},
+		{"ignores most types", limits{}, 1, 90000, short, true},
+		{"six workers", limits{workers: 6}, 1, 10000, long, false},
+		{"six workers and two instances", limits{workers: 6}, 2, 10000, long, false},
+		{"fails above 14 requests", limits{requests: 14}, 1, 17000, long, false},
+		{"accepts 14 connections", limits{connections: 14}, 1, 17000, long, false},
+		{"100 a second", limits{quota: 100, period: time.Second}, 1, 17000, long, false},
+		{"6000 a minute", limits{quota: 6000, period: time.Minute}, 1, 25000, long, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if test.lasts == long {
@@ -123,18 +115,18 @@ func (b *backlog) run(t *testing.T) {
 	apps := map[string]*limitedApp{}
 	apps["stripe"] = connectPaused(t, p, "stripe", "--secret-file "+rig.TempFile(t, secret), b.limits)
 	apps["rising"] = connectPaused(t, p, "rising", "--source stripe --max-concurrency 64", b.limits)
-	for group := range b.keys / 8 {
-		types := slices.Repeat([]string{updated}, b.perKey)
+	for group := range b.events / 40 {
+		types := slices.Repeat([]string{updated}, 5)
 		if b.ignoresMost {
-			types = slices.Repeat([]string{ignored}, b.perKey)
-			types[group%b.perKey] = updated
+			types = slices.Repeat([]string{ignored}, 5)
+			types[group%5] = updated
 		}
 		provider.sendAll(fmt.Sprint("cus", group, "_"), 8, types...)
 	}
 	for name := range apps {
 		p.Expect(t, 0, "handlers resume "+name)
 	}
-	// Both handlers may get a warning that they are behind. Other trouble would change that incident only while it lasts.
+	// Both handlers get a warning that they are behind. Other trouble would change that incident only while it lasts.
 	const (
 		ofHandler = `SELECT count(*) FROM incident WHERE name = $1`
 		trouble   = ofHandler + ` AND (severity <> 'warning' OR kind <> 'handler_behind')`

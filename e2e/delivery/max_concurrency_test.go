@@ -41,22 +41,17 @@ func TestMaxConcurrencySetting(t *testing.T) {
 	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "rollback.yaml", i.Command(t, 0, "export")))
 }
 
-// TestSlotsRise: a handler gets a second slot, and loses it with a 429, which health learns.
-// internal/retries tests the rule itself.
+// TestSlotsRise: a handler gets a second slot, and loses it with a 429. internal/retries tests the rule itself.
 func TestSlotsRise(t *testing.T) {
 	t.Parallel()
 	var (
 		i     *rig.Instance
 		risen atomic.Bool
-		open  atomic.Int64
 	)
 	const slots = `inboxd_handler_slots{handler="app"}`
 	app := rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) {
-		open.Add(1)
-		defer open.Add(-1)
 		// The app reads the metric itself, because the slots fall again if its answers happen to slow down.
-		if !risen.Load() && i.Metric(t, slots) == 2 && open.Load() == 2 && !risen.Swap(true) {
-			w.Header().Set("Retry-After", "3600")
+		if !risen.Load() && i.Metric(t, slots) == 2 && !risen.Swap(true) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		}
 	})
@@ -72,7 +67,4 @@ func TestSlotsRise(t *testing.T) {
 		}
 	}
 	rig.Eventually(t, "the slots have fallen", func() bool { return i.Metric(t, slots) == 1 })
-	i.Reported(t, "the finding on the failure names the setting", func() bool {
-		return strings.Contains(i.Command(t, 0, "handlers", "get", "app", "--json"), "--max-concurrency may be too high")
-	})
 }

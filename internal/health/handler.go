@@ -156,8 +156,7 @@ func (v *Verdict) delays(h *inbox.Handler, m *HandlerFacts) {
 	case h.TenantRate == 0 && v.overdue(m.OldestDue, patience+h.PullEvery),
 		m.count(inbox.Waiting) > 0 && m.extendedBy(h) > patience+h.PullEvery:
 		v.Cause = Behind
-		// A rise that has used up a minute's quota is ahead overall, although the backlog has waited for the rest of it.
-		v.warn(tally.Trouble{Shared: true, Unproven: m.Overshot && v.recent(m.OldestDue, 2*patience)})
+		v.warn(tally.Trouble{Shared: true})
 	case m.count(inbox.Failed) > 0:
 		v.Cause = Retrying
 		v.raise(inbox.HealthDegraded)
@@ -166,8 +165,7 @@ func (v *Verdict) delays(h *inbox.Handler, m *HandlerFacts) {
 			after = patience
 		}
 		if allowed := h.PullEvery + h.Delay; v.overdue(m.OldestWaiting, allowed+patience) {
-			// In a backlog all messages are old, so their age says nothing about the failures that a rise has caused.
-			v.warn(tally.Trouble{Since: m.OldestWaiting, Unproven: m.Overshot || v.recent(m.OldestWaiting, allowed+after)})
+			v.warn(tally.Trouble{Since: m.OldestWaiting, Unproven: v.recent(m.OldestWaiting, allowed+after)})
 		}
 	}
 }

@@ -18,7 +18,6 @@ type HandlerFacts struct {
 	Types         tally.Types
 	OrderBreaks   tally.OrderBreaks
 	Sourceless    bool // all sources that it names were deleted
-	Overshot      bool // a rise of its slots has just ended in a setback
 }
 
 // hasFailures reports whether an unfinished delivery has failed.

@@ -111,11 +111,7 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	}
 	rows, _ = conn.Query(ctx, readInstances)
 	instances, err := pgx.CollectRows(rows, scanInstance)
-	running := live(instances, v.At)
-	v.Counts.Limits = limitsOf(running)
-	for _, in := range running {
-		v.Counts.Overshot = append(v.Counts.Overshot, in.Overshot...)
-	}
+	v.Counts.Limits = limitsOf(live(instances, v.At))
 	if within == nil {
 		v.Counts.Instances = instances
 	}
@@ -126,7 +122,7 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 func limitsOf(instances []tally.Instance) map[int64]tally.Limit {
 	limits := make(map[int64]tally.Limit)
 	for _, in := range instances {
-		for handler, slots := range in.Lowered {
+		for handler, slots := range in.Slots {
 			l := limits[handler]
 			limits[handler] = tally.Limit{
 				Instances: l.Instances + 1, Fewest: min(cmp.Or(l.Fewest, slots), slots), Most: max(l.Most, slots),

@@ -46,15 +46,15 @@ type Reporter struct {
 	self        tally.Instance
 	faultsSince time.Time // when self.Faults last changed; zero if they are those of the start
 	failures    map[string]tally.Failure
-	instances   []tally.Instance   // as of the last report
-	reported    time.Time          // by Go's clock
-	slots       func() tally.Slots // nil if the instance has no processor
-	predecessor time.Time          // see Predecessor
-	sawOutage   bool               // the database had failed before the first report
+	instances   []tally.Instance     // as of the last report
+	reported    time.Time            // by Go's clock
+	slots       func() map[int64]int // nil if the instance has no processor
+	predecessor time.Time            // see Predecessor
+	sawOutage   bool                 // the database had failed before the first report
 }
 
-// WatchSlots makes each report include the result of slots.
-func (r *Reporter) WatchSlots(slots func() tally.Slots) {
+// WatchSlots makes each report include the result of slots; see tally.Instance.
+func (r *Reporter) WatchSlots(slots func() map[int64]int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.slots = slots

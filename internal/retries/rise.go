@@ -20,9 +20,6 @@ const (
 	afterOutage  = 10 * time.Second
 	afterSetback = 15 * time.Minute
 
-	// overshootLasts has time for a quota to be renewed, for a backoff, and for the retry's wait in the backlog.
-	overshootLasts = 3 * time.Minute
-
 	// A rise may use up a quota that answers 500. No breaker opens then, and quick failures would run through the whole
 	// backlog. So for quotaPeriod after a rise, slots pause while that backlog fails.
 	quotaPeriod, quotaPause = time.Minute, 3 * time.Second
@@ -56,7 +53,6 @@ type Rise struct {
 
 	ceiling      int // what a setback has left
 	ceilingUntil time.Time
-	overshotAt   time.Time // risenAt of the setback that first set the ceiling
 }
 
 // climb is what a Rise forgets when it begins again.
@@ -120,10 +116,6 @@ func (r *Rise) backlogFails(result *inbox.Result, now time.Time) bool {
 	inBacklog := r.risenAt.Sub(result.NextRetryTime) > backlogAge && result.ProbeUntil.IsZero()
 	return inBacklog && r.strain == 1 && now.Sub(r.risenAt) < quotaPeriod
 }
-
-// Overshot reports whether a rise has just ended in a setback, so that its failures may still wait for their retries.
-// Further setbacks under the same ceiling don't extend that time.
-func (r *Rise) Overshot(now time.Time) bool { return now.Sub(r.overshotAt) < overshootLasts }
 
 // Observe takes the result of a request. If that causes a setback, it returns the reason.
 func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, now time.Time) Setback {
@@ -214,8 +206,6 @@ func (r *Rise) setBack(why Setback, ceiling int, now time.Time) Setback {
 			why = ""
 		}
 		ceiling = min(ceiling, r.ceiling)
-	} else {
-		r.overshotAt = r.risenAt
 	}
 	r.ceiling, r.ceilingUntil = ceiling, now.Add(afterSetback)
 	r.beginAgain(now.Add(afterOutage))

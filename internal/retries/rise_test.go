@@ -77,34 +77,6 @@ func TestASetbackLasts(t *testing.T) {
 	}
 }
 
-// TestOnlyARiseOvershoots, and not for long, because health holds back warnings meanwhile.
-func TestOnlyARiseOvershoots(t *testing.T) {
-	t.Parallel()
-	for name, test := range map[string]struct {
-		app, later busyApp
-		minutes    int
-	}{
-		"enough workers":     {busyApp{}, busyApp{}, 0},
-		"rejects a type":     {busyApp{rejected: 0.15}, busyApp{rejected: 0.15}, 0},
-		"429 without a rise": {busyApp{connections: 9, beyond: 429}, busyApp{}, 0},
-		"429 after a rise":   {busyApp{connections: 14, beyond: 429}, busyApp{}, 3},
-		"a second setback":   {busyApp{connections: 44, beyond: 503}, busyApp{connections: 14, beyond: 503}, 3},
-	} {
-		b, minutes := startBacklog(test.app, 64, 1), 0
-		for minute := range 10 {
-			if minute == 2 {
-				b.app = test.later
-			}
-			if b.runFor(time.Minute); b.senders[0].rise.Overshot(b.time()) {
-				minutes++
-			}
-		}
-		if minutes != test.minutes {
-			t.Errorf("%s: the rise counts as overshot for %d minutes, want %d", name, minutes, test.minutes)
-		}
-	}
-}
-
 // TestAQuotaThatAnswers500: ten slots use half of the quota, and no breaker would end the failures.
 func TestAQuotaThatAnswers500(t *testing.T) {
 	t.Parallel()

@@ -14,15 +14,8 @@ type Instance struct {
 	Failures []Failure       `json:"failures,omitempty"`
 	Tasks    map[string]Task `json:"tasks,omitempty"` // by name
 
-	Slots
-}
-
-// Slots is what an instance reports of its handlers' slots.
-type Slots struct {
-	// Lowered has, by handler id, how many requests the instance sends at a time, if that is below the concurrency.
-	Lowered map[int64]int `json:"slots,omitempty"`
-	// Overshot has the ids of the handlers at which a rise has just ended in a setback.
-	Overshot []int64 `json:"overshot,omitempty"`
+	// Slots has, by handler id, how many requests the instance sends at a time, if that is below the concurrency.
+	Slots map[int64]int `json:"slots,omitempty"`
 }
 
 // Task has the latest results of a running background task.

@@ -80,7 +80,6 @@ type Counts struct {
 	Types          map[int64]Types       // by handler id, while it has several failed deliveries
 	OrderBreaks    map[int64]OrderBreaks // by handler id
 	Limits         map[int64]Limit       // by handler id
-	Overshot       []int64               // handler ids, from the Slots of all running instances
 	Dropped        map[int64]Dropped     // by handler id
 	Acceptable     map[int64]int64       // by source id: its refused requests that would now pass
 	Discards       []Discard             // of the handlers that were deleted recently
