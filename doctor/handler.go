@@ -77,12 +77,12 @@ func (m *handlerVitals) waiting() string {
 	return formatCount(n, "delivery waits.", "deliveries wait.")
 }
 
-// lastError returns the error of a failed delivery, or else of a parked delivery, or else "".
+// lastError returns the error of a failed delivery, or else of a parked one, or else of an excused failure, or "".
 func (m *handlerVitals) lastError() string {
 	if m.Backlog[inbox.Failed].N > 0 {
 		return m.failed.Error
 	}
-	return m.parked.Error
+	return cmp.Or(m.parked.Error, m.failed.Error)
 }
 
 // failsOften reports whether failures may explain a backlog: a quarter of the recent attempts have failed.

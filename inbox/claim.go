@@ -55,6 +55,9 @@ type Claim struct {
 
 	// FailingFor is the time from the delivery's first failure to this claim. It is 0 if the delivery hasn't failed.
 	FailingFor time.Duration
+
+	// WasExcused is true if attempts have failed, but all were Result.Excused.
+	WasExcused bool
 }
 
 // Place is a position in a handler's deliveries, which are ordered by due time and then by message id.
@@ -150,6 +153,7 @@ type Result struct {
 	Duration       time.Duration // how long the attempt took
 	Error          string        // at most 1 KB of UTF-8, without secrets and payload
 	Uncounted      bool          // for VerdictRetry: don't use up a retry; the handler is at fault, not the message
+	Excused        bool          // for VerdictRetry: added slots may be the cause, so the delivery stays untried
 	Gone           bool          // the handler responded that it wants no more messages
 	InOrder        InOrder       // for VerdictDone: stored to detect late arrivals; zero if those are ignored
 	AskedFor       time.Duration // the part of Delay that the handler has asked for, as with Retry-After

@@ -3,6 +3,7 @@
 package apps_test
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -23,6 +24,7 @@ type limits struct {
 	connections int // further ones aren't accepted until one is closed
 	quota       int // for each period; further requests get 429
 	period      time.Duration
+	hidden      bool // the quota is that of an API behind the app, so the answer is 500
 }
 
 // limitedApp is an app with limits, and what it has seen.
@@ -30,7 +32,8 @@ type limitedApp struct {
 	*app
 	limits
 	working                        chan struct{}
-	used                           map[time.Time]int // of the quota; guarded by mu
+	used                           map[int]int // of the quota, by period; guarded by mu
+	firstAt                        time.Time   // begins the first period, so that the wait for the second is longest
 	open, accepted, failed, queued atomic.Int64
 }
 
@@ -43,6 +46,9 @@ func (a *limitedApp) answer(_ *app, e *event, _ http.ResponseWriter, _ *http.Req
 		return http.StatusServiceUnavailable
 	case a.quota > 0 && a.use(arrived) > a.quota:
 		a.failed.Add(1)
+		if a.hidden {
+			return http.StatusInternalServerError
+		}
 		return http.StatusTooManyRequests
 	case a.workers > 0:
 		a.working <- struct{}{}
@@ -59,13 +65,15 @@ func (a *limitedApp) answer(_ *app, e *event, _ http.ResponseWriter, _ *http.Req
 func (a *limitedApp) use(now time.Time) int {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.used[now.Truncate(a.period)]++
-	return a.used[now.Truncate(a.period)]
+	a.firstAt = cmp.Or(a.firstAt, now)
+	period := int(now.Sub(a.firstAt) / a.period)
+	a.used[period]++
+	return a.used[period]
 }
 
 // connectPaused connects an app with limits under a name.
 func connectPaused(t *testing.T, p *rig.Process, name, flags string, l limits) *limitedApp {
-	a := &limitedApp{app: emptyApp(t), limits: l, working: make(chan struct{}, l.workers), used: map[time.Time]int{}}
+	a := &limitedApp{app: emptyApp(t), limits: l, working: make(chan struct{}, l.workers), used: map[int]int{}}
 	server := httptest.NewUnstartedServer(a.handler(a.answer))
 	if l.connections > 0 {
 		server.Listener = netutil.LimitListener(server.Listener, l.connections)
@@ -79,11 +87,12 @@ func connectPaused(t *testing.T, p *rig.Process, name, flags string, l limits) *
 
 // backlog is a case of TestBacklog.
 type backlog struct {
-	name              string
-	limits            limits
-	instances, events int
-	lasts             time.Duration
-	ignoresMost       bool // four of five events
+	name         string
+	limits       limits
+	instances    int
+	keys, perKey int
+	lasts        time.Duration
+	ignoresMost  bool // four of five events
 }
 
 // TestBacklog sends one backlog to two equal apps: one with 10 slots, and one with a max_concurrency of 64. It checks
@@ -91,14 +100,18 @@ type backlog struct {
 func TestBacklog(t *testing.T) {
 	const short, long = time.Minute, 5 * time.Minute
 	for _, test := range []backlog{
-		{"enough workers", limits{}, 1, 20000, short, false},
-		{"ignores most types", limits{}, 1, 90000, short, true},
-		{"six workers", limits{workers: 6}, 1, 10000, long, false},
-		{"six workers and two instances", limits{workers: 6}, 2, 10000, long, false},
-		{"fails above 14 requests", limits{requests: 14}, 1, 17000, long, false},
-		{"accepts 14 connections", limits{connections: 14}, 1, 17000, long, false},
-		{"100 a second", limits{quota: 100, period: time.Second}, 1, 17000, long, false},
-		{"6000 a minute", limits{quota: 6000, period: time.Minute}, 1, 25000, long, false},
+		{"enough workers", limits{}, 1, 4000, 5, short, false},
+		{"ignores most types", limits{}, 1, 18000, 5, short, true},
+		{"six workers", limits{workers: 6}, 1, 2000, 5, long, false},
+		{"six workers and two instances", limits{workers: 6}, 2, 2000, 5, long, false},
+		{"fails above 14 requests", limits{requests: 14}, 1, 3400, 5, long, false},
+		{"accepts 14 connections", limits{connections: 14}, 1, 3400, 5, long, false},
+		{"100 a second", limits{quota: 100, period: time.Second}, 1, 3400, 5, long, false},
+		{"6000 a minute", limits{quota: 6000, period: time.Minute}, 1, 5000, 5, long, false},
+		// Ten slots serve each of these keys within a minute, so that handler gets no incident at all.
+		{"fails above 14 requests with fewer keys", limits{requests: 14}, 1, 2400, 7, long, false},
+		{"6000 a minute with fewer keys", limits{quota: 6000, period: time.Minute}, 1, 2400, 9, long, false},
+		{"a quota that answers 500", limits{quota: 6000, period: time.Minute, hidden: true}, 1, 1200, 17, long, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if test.lasts == long {
@@ -115,18 +128,18 @@ func (b *backlog) run(t *testing.T) {
 	apps := map[string]*limitedApp{}
 	apps["stripe"] = connectPaused(t, p, "stripe", "--secret-file "+rig.TempFile(t, secret), b.limits)
 	apps["rising"] = connectPaused(t, p, "rising", "--source stripe --max-concurrency 64", b.limits)
-	for group := range b.events / 40 {
-		types := slices.Repeat([]string{updated}, 5)
+	for group := range b.keys / 8 {
+		types := slices.Repeat([]string{updated}, b.perKey)
 		if b.ignoresMost {
-			types = slices.Repeat([]string{ignored}, 5)
-			types[group%5] = updated
+			types = slices.Repeat([]string{ignored}, b.perKey)
+			types[group%b.perKey] = updated
 		}
 		provider.sendAll(fmt.Sprint("cus", group, "_"), 8, types...)
 	}
 	for name := range apps {
 		p.Expect(t, 0, "handlers resume "+name)
 	}
-	// Both handlers get a warning that they are behind. Other trouble would change that incident only while it lasts.
+	// Both handlers may get a warning that they are behind. Other trouble would change that incident only while it lasts.
 	const (
 		ofHandler = `SELECT count(*) FROM incident WHERE name = $1`
 		trouble   = ofHandler + ` AND (severity <> 'warning' OR kind <> 'handler_behind')`

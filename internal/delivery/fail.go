@@ -20,7 +20,8 @@ const retryTime = `CASE WHEN ` + isEarly + ` THEN greatest(d.resume_at, now(), n
     ELSE now() + r.delay END`
 
 // recordFailed sets deliveries to FAILED, or to MANUAL_REQUIRED if no retries are left or the failure is permanent.
-// An uncounted or early failure doesn't use up a retry. A probe returns to its place in the lane.
+// An uncounted or early failure doesn't use up a retry. A probe returns to its place in the lane. An excused failure
+// is also uncounted, and leaves the delivery as an operator's retry would.
 const recordFailed = `
 WITH result AS (
     SELECT *
@@ -28,20 +29,24 @@ WITH result AS (
                 (SELECT @permanent::boolean[]), (SELECT @uncounted::boolean[]), (SELECT @delays::interval[]),
                 (SELECT @retry_counts::integer[]), (SELECT @classes::text[]), (SELECT @statuses::integer[]),
                 (SELECT @durations::interval[]), (SELECT @errors::text[]), (SELECT @bodies::bytea[]),
-                (SELECT @failures::text[]), (SELECT @asked::interval[]), (SELECT @extra::boolean[]))
+                (SELECT @failures::text[]), (SELECT @asked::interval[]), (SELECT @extra::boolean[]),
+                (SELECT @excused::boolean[]))
          AS r (id, handler_id, token, permanent, uncounted, delay, tried, class, response_status, duration, error, body,
-               failure, asked, extra)
+               failure, asked, extra, excused)
 ), moved AS (
     UPDATE delivery AS d
     SET status = CASE WHEN ` + failureParks + ` THEN 'MANUAL_REQUIRED'
-                      WHEN d.probe_until IS NOT NULL THEN 'WAITING' ELSE 'FAILED' END,
+                      WHEN d.probe_until IS NOT NULL THEN 'WAITING' WHEN r.excused THEN 'PENDING' ELSE 'FAILED' END,
         retry_count = CASE WHEN r.permanent OR r.uncounted OR ` + isEarly + `
                            THEN d.retry_count ELSE least(d.retry_count + 1, d.max_retry_count) END,
         next_retry_time = CASE WHEN ` + failureParks + ` OR d.probe_until IS NOT NULL THEN 'infinity'
                                ELSE ` + retryTime + ` END,
         resume_at = CASE WHEN d.probe_until IS NOT NULL THEN ` + retryTime + ` END,
-        probe_until = NULL, probes_left = NULL, woken = NULL, last_failure = r.failure, asked_until = now() + r.asked,
-        first_failed_at = coalesce(d.first_failed_at, now()), last_failed_at = now(),
+        probe_until = NULL, probes_left = NULL, woken = NULL, excused = nullif(r.excused, false),
+        last_failure = CASE WHEN NOT r.excused THEN r.failure END,
+        asked_until = CASE WHEN NOT r.excused THEN now() + r.asked END,
+        first_failed_at = CASE WHEN NOT r.excused THEN coalesce(d.first_failed_at, now()) END,
+        last_failed_at = CASE WHEN NOT r.excused THEN now() END,
         last_error = r.error, last_class = r.class, last_response_status = r.response_status,
         claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
     FROM result AS r
@@ -61,6 +66,9 @@ func mayPark(r inbox.Result) bool {
 	return r.Verdict == inbox.VerdictPermanent || r.Verdict == inbox.VerdictRetry && r.RetryCount >= r.MaxRetryCount
 }
 
+// isExcused is false if the message has turned out to be too old for another attempt.
+func isExcused(r *inbox.Result) bool { return r.Excused && r.Verdict == inbox.VerdictRetry }
+
 func attemptArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args := doneArgs(results)
 	args["owner"] = owner
@@ -73,7 +81,8 @@ func attemptArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 func (s *Store) failedArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args := attemptArgs(owner, results)
 	args["permanent"] = pg.Column(results, func(r *inbox.Result) bool { return r.Verdict == inbox.VerdictPermanent })
-	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted })
+	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted || isExcused(r) })
+	args["excused"] = pg.Column(results, isExcused)
 	args["extra"] = pg.Column(results, func(r *inbox.Result) bool { return r.Early })
 	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration {
 		return retries.Delay(s.Snapshot().Handler(r.Handler), r)

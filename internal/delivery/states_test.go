@@ -59,6 +59,12 @@ func TestTransitions(t *testing.T) {
 				t.Errorf("Record = %+v, want FAILED", got)
 			}
 		}, storetest.Row{Status: "FAILED", RetryCount: 2, Attempts: 3, Due: "1m0s", Class: "status"}},
+		{"excuse: an excused failure needs no retry", func(t *testing.T, f *fixture, c inbox.Claim) {
+			f.Exec(t, `UPDATE delivery SET max_retry_count = 0`)
+			r := storetest.Failed(c)
+			r.Excused, r.AskedFor = true, time.Minute
+			f.MustRecord(t, r)
+		}, storetest.Row{Status: "PENDING", Attempts: 1, Due: "1m0s", Class: "status"}},
 		{"park: a failure with none left", func(t *testing.T, f *fixture, c inbox.Claim) {
 			if got := f.MustRecord(t, storetest.Failed(f.SetRetries(t, c, 2)))[0]; got.Status != inbox.ManualRequired {
 				t.Errorf("Record = %+v, want MANUAL_REQUIRED", got)

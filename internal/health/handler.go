@@ -60,7 +60,9 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 //
 // Wait.Since is when owed work last made progress. Wait.Oldest is when the handler's attempts began to fail.
 func (v *Verdict) deliveries(h *inbox.Handler, m *HandlerFacts) {
-	stillFails, suspect := v.stillFails(h, m), m.hasFailures() && m.isToBlame(h)
+	// Excused failures leave their deliveries PENDING, which must not hide an outage.
+	mayBeExcused := h.MaxConcurrency > h.Concurrency && m.hasWork(h) && v.recent(m.FailedAt, failureDelay)
+	stillFails, suspect := v.stillFails(h, m), (m.hasFailures() || mayBeExcused) && m.isToBlame(h)
 	if !stillFails && !suspect && !m.mostlyFails() && !m.hasWork(h) && m.OpenBreaker == nil {
 		v.delays(h, m)
 		return

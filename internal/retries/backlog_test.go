@@ -31,7 +31,6 @@ type backlogRun struct {
 	settings inbox.Handler
 	senders  []*sender
 	paused   bool
-	caughtUp bool // each delivery has just become due
 
 	open, mostOpen             int
 	accepted, failed, timeouts int
@@ -74,9 +73,6 @@ func (b *backlogRun) fill(s *sender) {
 	for !b.paused && s.inFlight < b.slots(s) {
 		s.inFlight++
 		request, result := s.rise.Send(&b.settings, b.app.bytes, b.time()), b.answer()
-		if b.caughtUp {
-			result.NextRetryTime = b.time()
-		}
 		b.after(result.Duration, func() {
 			b.count(result)
 			s.limit.Observe(&b.settings, result, s.inFlight > 1, b.time())
@@ -90,7 +86,7 @@ func (b *backlogRun) fill(s *sender) {
 
 // freeSlot calls free when the slot of a finished request may be used again.
 func (w *world) freeSlot(rise *retries.Rise, r *inbox.Result, free func()) {
-	if pause := rise.Pause(r, w.time()); pause > 0 && r.Verdict != inbox.VerdictDone {
+	if pause := rise.Pause(w.time()); pause > 0 && r.Verdict != inbox.VerdictDone {
 		w.after(pause, free)
 	} else {
 		free()
@@ -109,6 +105,9 @@ func (b *backlogRun) count(r *inbox.Result) {
 }
 
 func failure(status int) *inbox.Result {
+	if status == refused {
+		return &inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassConnection, Unreached: true, Duration: quickly}
+	}
 	if status == hangs {
 		return &inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassTimeout, Duration: timeout}
 	}

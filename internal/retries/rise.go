@@ -20,11 +20,6 @@ const (
 	afterOutage  = 10 * time.Second
 	afterSetback = 15 * time.Minute
 
-	// A rise may use up a quota that answers 500. No breaker opens then, and quick failures would run through the whole
-	// backlog. So for quotaPeriod after a rise, slots pause while that backlog fails.
-	quotaPeriod, quotaPause = time.Minute, 3 * time.Second
-	backlogAge              = 5 * time.Second // a delivery that has been due for so long is part of a backlog
-
 	// Failures per accepted message. More than the usual ones end a rise, and more than tolerated are an outage.
 	unnoticedFailures, toleratedFailures = 0.01, 0.2
 )
@@ -44,10 +39,10 @@ const (
 // measurement that could become outdated. The zero Rise is ready.
 type Rise struct {
 	climb
+	lead      lead
 	inFlight  []Request // oldest first
 	bytes     int       // of their bodies
 	fullAt    time.Time // when all slots were last in use
-	risenAt   time.Time // when an added slot was last used
 	changedAt time.Time // of the handler
 	strain    float64   // failures raise it and acceptances lower it; 1 is too much
 
@@ -86,7 +81,7 @@ func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 	request := Request{at: now, slots: r.Slots(h, now), bytes: bytes, added: len(r.inFlight) >= h.Concurrency}
 	r.inFlight, r.bytes = append(r.inFlight, request), r.bytes+bytes
 	if request.added {
-		r.risenAt = now
+		r.lead.risenAt = now
 	}
 	full := len(r.inFlight) >= request.slots
 	if full {
@@ -101,37 +96,31 @@ func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 	return request
 }
 
-// Pause returns how long a slot stays unused after a failure.
-func (r *Rise) Pause(failure *inbox.Result, now time.Time) time.Duration {
-	if r.backlogFails(failure, now) {
-		return quotaPause
+// Pause returns how long a slot stays unused after a failure. A quota that answers 500 opens no breaker, so quick
+// failures would otherwise run through the whole backlog.
+func (r *Rise) Pause(now time.Time) time.Duration {
+	if r.lead.overQuota(now) {
+		return min(quotaPause, r.lead.left(now))
 	}
 	return 0
 }
 
-// backlogFails reports whether too many deliveries fail in the backlog that a rise has worked on. New messages and the
-// retries of these failures are due after it. Pauses among them would delay good messages, and would part a lane's
-// check from its probe, which breaks the order if the handler recovers in between.
-func (r *Rise) backlogFails(result *inbox.Result, now time.Time) bool {
-	inBacklog := r.risenAt.Sub(result.NextRetryTime) > backlogAge && result.ProbeUntil.IsZero()
-	return inBacklog && r.strain == 1 && now.Sub(r.risenAt) < quotaPeriod
-}
-
-// Observe takes the result of a request. If that causes a setback, it returns the reason.
+// Observe takes the result of a request, and sets its field Excused. If it causes a setback, it returns the reason.
 func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, now time.Time) Setback {
 	slots, oldest := r.Slots(h, now), r.inFlight[0]
 	at := slices.Index(r.inFlight, request)
 	r.inFlight, r.bytes = slices.Delete(r.inFlight, at, at+1), r.bytes-request.bytes
+	r.lead.count(h, result, r.base.mean(), now)
+	result.Excused = r.lead.excuses(request, result, now)
 	switch {
 	case result.Verdict == inbox.VerdictRelease:
 	case result.ResponseStatus == http.StatusTooManyRequests: // a quota may count minutes, so no number is known to fit
 		return r.setBack(TooManyRequests, h.Concurrency, now)
+	case r.lead.overQuota(now):
+		return r.setBack(MoreFailures, h.Concurrency, now)
 	case now.Sub(oldest.at) > h.Timeout/3: // a server may keep further connections waiting, and answer the others at once
 		return r.retreat(Overdue, oldest, now)
 	case r.strained(result, request.slots > h.Concurrency):
-		if request.slots == h.Concurrency && r.backlogFails(result, now) {
-			return r.setBack(MoreFailures, h.Concurrency, now)
-		}
 		return r.retreat(MoreFailures, request, now)
 	case !request.at.Before(r.current.since):
 		r.current.add(result)

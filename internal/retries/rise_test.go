@@ -86,11 +86,11 @@ func TestAQuotaThatAnswers500(t *testing.T) {
 	}
 }
 
-// TestAnOutageWithoutABacklog: no slot pauses, and the slots rise again. Idle slots aren't blamed for the outage.
-func TestAnOutageWithoutABacklog(t *testing.T) {
+// TestAnOutageAfterARise: if that can't be a quota, no slot pauses, and the slots rise again.
+func TestAnOutageAfterARise(t *testing.T) {
 	t.Parallel()
 	b := startBacklog(busyApp{}, 64, 1).runFor(20 * time.Second)
-	b.caughtUp, b.app.rejected = true, 1
+	b.app = busyApp{quota: 1, beyond: refused}
 	if b.runFor(5*time.Second).failed < 900 {
 		t.Errorf("ten slots have sent only %d requests", b.failed)
 	}
@@ -99,11 +99,11 @@ func TestAnOutageWithoutABacklog(t *testing.T) {
 		t.Errorf("%d requests at once after the outage, want 32", b.mostOpen)
 	}
 
-	b = startBacklog(busyApp{}, 64, 1).runFor(20 * time.Second)
-	b.caughtUp = true
-	b.senders[0].inFlight += 60 // so four requests are in flight
-	b.runFor(time.Second).app.rejected = 1
-	if b.runFor(5 * time.Second); b.failed == 0 || b.setbacks != nil {
+	b = startBacklog(busyApp{}, 64, 1).runFor(8 * time.Second)
+	b.paused = true // the backlog ends, and the lead runs out
+	b.runFor(20 * time.Second).app.rejected = 1
+	b.paused, b.senders[0].inFlight = false, b.slots(b.senders[0])-4 // so four requests are in flight
+	if b.fill(b.senders[0]); b.runFor(5*time.Second).failed == 0 || b.setbacks != nil {
 		t.Errorf("with idle slots, %d failures have caused the setbacks %q", b.failed, b.setbacks)
 	}
 }

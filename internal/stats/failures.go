@@ -23,8 +23,8 @@ FROM handler AS h
 CROSS JOIN LATERAL (
     (SELECT id, status, last_error, max(next_retry_time) OVER () AS next_retry_time, source_id, received_at,
             last_response_status
-     FROM ((SELECT id, ` + pg.ShownStatus + ` AS status, last_error, next_retry_time, source_id, received_at,
-                   last_response_status
+     FROM ((SELECT id, CASE WHEN ` + pg.WasExcused + ` THEN 'FAILED' ELSE ` + pg.ShownStatus + ` END AS status,
+                   last_error, next_retry_time, source_id, received_at, last_response_status
             FROM delivery WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
             ORDER BY next_retry_time DESC, id DESC LIMIT @look)
            UNION ALL
