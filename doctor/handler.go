@@ -85,6 +85,12 @@ func (m *handlerVitals) lastError() string {
 	return cmp.Or(m.parked.Error, m.failed.Error)
 }
 
+// onlyExcused reports whether all failures were excused, so that an operator has nothing to retry.
+func (m *handlerVitals) onlyExcused(h *inbox.Handler) bool {
+	failed := m.Backlog[inbox.Failed].Add(m.Backlog[inbox.ManualRequired])
+	return h.MaxConcurrency > h.Concurrency && m.failed.Error != "" && failed.N+m.Retrying == 0 && !failed.AtLeast
+}
+
 // failsOften reports whether failures may explain a backlog: a quarter of the recent attempts have failed.
 func (m *handlerVitals) failsOften() bool {
 	recent := m.Activity.Recent
@@ -282,6 +288,12 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 	case v.Extent != health.NoneGetsThrough && m.Through > 0 && m.Missed > m.Through:
 		f.Effect = fmt.Sprintf("Only %d of %d recent messages got through at the first attempt.",
 			m.Through, m.Through+m.Missed)
+	}
+	if m.onlyExcused(h) {
+		f.Effect = strings.TrimSpace(f.Effect + " " + m.waiting() + " inboxd keeps trying them. If --max-concurrency has " +
+			"used up a quota of the app, set a --rate-limit that fits it.")
+		f.addPing(h)
+		return
 	}
 	fix, failure := fixThenRetry, m.lastError()
 	if m.Backlog[inbox.Failed].N+m.Backlog[inbox.Processing].N > 0 {

@@ -99,7 +99,7 @@ func (p *Processor) serve(workCtx context.Context, state *handlerState, t queued
 		result := p.attempt(workCtx, t.batch, t.claim, t.message)
 		p.finish(t.batch, result)
 		if result.Verdict == inbox.VerdictRetry || result.Verdict == inbox.VerdictPermanent {
-			p.pauseSlot(state)
+			p.pauseSlot(state, &result)
 		}
 		t, ok = state.slotQueue.passSlot(state.concurrency(t.batch.snapshot.Handler(t.claim.Handler)))
 	}

@@ -70,9 +70,9 @@ func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inb
 }
 
 // pauseSlot keeps a slot unused after a failure, if a rise calls for that. It doesn't delay a stop.
-func (p *Processor) pauseSlot(state *handlerState) {
+func (p *Processor) pauseSlot(state *handlerState, failure *inbox.Result) {
 	state.limitMu.Lock()
-	pause := state.rise.Pause(time.Now())
+	pause := state.rise.Pause(failure, time.Now())
 	state.limitMu.Unlock()
 	if pause > 0 {
 		select {

@@ -86,7 +86,7 @@ func (b *backlogRun) fill(s *sender) {
 
 // freeSlot calls free when the slot of a finished request may be used again.
 func (w *world) freeSlot(rise *retries.Rise, r *inbox.Result, free func()) {
-	if pause := rise.Pause(w.time()); pause > 0 && r.Verdict != inbox.VerdictDone {
+	if pause := rise.Pause(r, w.time()); pause > 0 && r.Verdict != inbox.VerdictDone {
 		w.after(pause, free)
 	} else {
 		free()

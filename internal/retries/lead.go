@@ -14,12 +14,14 @@ import (
 const (
 	quotaPeriod = time.Minute // how long after a rise a failure may be its effect
 
-	// longestLead ends the pauses before they could stretch a run of bad messages to the minute that opens an incident.
+	// longestLead is below the minute without an acceptance that opens a critical incident.
 	longestLead = 45 * time.Second
 
 	quotaFailures   = 10 // this many messages that fail in a row look like a quota
 	failuresPerWork = 3  // an acceptance that takes the usual time makes up for this many
-	quotaPause      = 3 * time.Second
+
+	// A slot pauses only after a quick failure. Slow ones are no flood, and a run of them is long enough without pauses.
+	quotaPause, quickFailure = 3 * time.Second, 250 * time.Millisecond
 )
 
 // lead is the time that added slots have gained. If they use up a quota that is enough for the concurrency, that is
@@ -28,6 +30,7 @@ type lead struct {
 	since, until time.Time // the concurrency alone would be busy during this time
 	risenAt      time.Time // when an added slot was last used
 	failures     float64   // of different messages, less what acceptances have made up for
+	suspectedAt  time.Time // when they reached quotaFailures
 }
 
 // left returns what remains of the lead.
@@ -36,14 +39,20 @@ func (l *lead) left(now time.Time) time.Duration {
 }
 
 // count takes a result. usual is the mean time of an acceptance.
-func (l *lead) count(h *inbox.Handler, result *inbox.Result, usual time.Duration, now time.Time) {
+func (l *lead) count(h *inbox.Handler, request Request, result *inbox.Result, usual time.Duration, now time.Time) {
 	if l.left(now) == 0 {
 		l.since, l.until, l.failures = now, now, 0
+	}
+	if !l.overQuota(now) {
+		l.suspectedAt = now
 	}
 	hasJustFailed := result.WasExcused || result.FailingFor > 0 && result.FailingFor < now.Sub(l.since)
 	switch {
 	case result.Verdict == inbox.VerdictDone:
 		l.until = instant.Earliest(l.until.Add(result.Duration/time.Duration(h.Concurrency)), now.Add(longestLead))
+		if l.overQuota(now) && request.at.Before(l.suspectedAt) { // it may have got the last of the quota
+			return
+		}
 		// A type that the app ignores needs no quota, so a quick acceptance says little.
 		work := min(float64(result.Duration)/float64(max(usual, 1)), 1)
 		l.failures = max(l.failures-failuresPerWork*work*work, 0)
@@ -58,8 +67,9 @@ func (l *lead) overQuota(now time.Time) bool { return l.failures >= quotaFailure
 // setback, so the excuses end within quotaPeriod.
 func (l *lead) excuses(request Request, result *inbox.Result, now time.Time) bool {
 	untried := result.RetryCount == 0 && result.FailingFor == 0 && result.ProbeUntil.IsZero()
+	asked, _ := AskedFor(result, true)
 	switch {
-	case !untried, result.Verdict != inbox.VerdictRetry, !mayBeALimit(result), result.AskedFor > quotaPeriod:
+	case !untried, result.Verdict != inbox.VerdictRetry, !mayBeALimit(result), asked > quotaPeriod:
 		return false
 	case result.ResponseStatus == http.StatusTooManyRequests:
 		return now.Sub(l.risenAt) < quotaPeriod
@@ -69,12 +79,12 @@ func (l *lead) excuses(request Request, result *inbox.Result, now time.Time) boo
 	return request.added || l.left(now) > 0
 }
 
-// mayBeALimit reports whether a result is a failure that a limit of the app would explain. A timeout isn't, because the
-// app may still be working on the message.
+// mayBeALimit reports whether a result is a failure that a limit of the app would explain. Any status is, because some
+// apps answer each exception with 400. A timeout isn't, because the app may still be working on the message.
 func mayBeALimit(result *inbox.Result) bool {
 	if result.Verdict == inbox.VerdictDone || result.Verdict == inbox.VerdictRelease {
 		return false
 	}
 	failure := Classify(result)
-	return failure.BlamesHandler(false) && failure != TimedOut
+	return failure != NotSent && failure != TimedOut
 }

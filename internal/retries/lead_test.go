@@ -44,6 +44,7 @@ func TestAUsedUpQuotaKeepsTheOrder(t *testing.T) {
 		"many keys":         func(s *scenario) { s.addBacklog(900, 4) },
 		"few keys":          func(s *scenario) { s.addBacklog(30, 100) },
 		"it answers 503":    func(s *scenario) { s.addBacklog(100, 30); s.status = 503 },
+		"it answers 400":    func(s *scenario) { s.addBacklog(100, 30); s.status = 400 },
 		"two instances":     func(s *scenario) { s.addBacklog(900, 6); s.furtherInstances, s.perMinute = 1, 3400 },
 		"after the backlog": func(s *scenario) { s.addBacklog(400, 3); s.addPairs(100*time.Millisecond, false) },
 		"it asks for time":  func(s *scenario) { s.addBacklog(100, 30); s.status, s.retryAfter = 429, 20*time.Second },
@@ -103,7 +104,7 @@ func TestWhichFailuresAreExcused(t *testing.T) {
 		"a second 429":             {status: 429, claim: inbox.Claim{WasExcused: true}, after: 50 * time.Second, want: true},
 		"a retry":                  {status: 500, claim: inbox.Claim{FailingFor: time.Hour}},
 		"a probe":                  {status: 500, claim: inbox.Claim{ProbeUntil: epoch}},
-		"a bad message":            {status: 422},
+		"an exception as 400":      {status: 400, want: true},
 		"a timeout":                {status: hangs},
 		"a long Retry-After":       {status: 429, asks: time.Hour},
 		"a failure after the lead": {status: 500, after: 50 * time.Second},
@@ -134,8 +135,41 @@ func TestRepeatedFailuresAreNoQuota(t *testing.T) {
 			result.Claim = claim
 			rise.Observe(&b.settings, rise.Send(&b.settings, 0, now), result, now)
 		}
-		if got := rise.Pause(now); (got > 0) != pauses {
+		if got := rise.Pause(failure(500), now); (got > 0) != pauses {
 			t.Errorf("after failures of %+v, a slot pauses for %s", claim, got)
 		}
+	}
+}
+
+// TestTheLastOfAQuota: refusals overtake the requests that the app is still working on. If those ended the suspicion,
+// an open breaker would let too few messages through to raise it again.
+func TestTheLastOfAQuota(t *testing.T) {
+	t.Parallel()
+	b := startBacklog(busyApp{}, 64, 1).runFor(30 * time.Second)
+	rise := &b.senders[0].rise
+	for range breakerFailures {
+		rise.Observe(&b.settings, rise.Send(&b.settings, 0, b.time()), failure(503), b.time())
+	}
+	if b.paused = true; rise.Pause(failure(503), b.runFor(time.Second).time()) == 0 {
+		t.Error("the acceptances of earlier requests have ended the pauses")
+	}
+	b.paused = false
+	if b.fill(b.senders[0]); rise.Pause(failure(503), b.runFor(time.Second).time()) > 0 {
+		t.Error("the acceptances of later requests haven't ended the pauses")
+	}
+}
+
+// TestSlowFailuresArentStretched to the minute after which a handler that accepts nothing has a critical incident.
+func TestSlowFailuresArentStretched(t *testing.T) {
+	t.Parallel()
+	w, _ := runRising(func(s *scenario) {
+		s.addBacklog(4000, 1)
+		s.badTakes = 800 * time.Millisecond
+		for _, e := range s.events[3000:3400] {
+			e.bad = 500
+		}
+	}, 64)
+	if took := w.began[w.events[3400]] - w.began[w.events[2999]]; took > 32*time.Second {
+		t.Errorf("the bad events took %s, and ten slots need 32 s", took)
 	}
 }

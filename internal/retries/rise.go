@@ -98,8 +98,8 @@ func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 
 // Pause returns how long a slot stays unused after a failure. A quota that answers 500 opens no breaker, so quick
 // failures would otherwise run through the whole backlog.
-func (r *Rise) Pause(now time.Time) time.Duration {
-	if r.lead.overQuota(now) {
+func (r *Rise) Pause(failure *inbox.Result, now time.Time) time.Duration {
+	if r.lead.overQuota(now) && failure.Duration < quickFailure {
 		return min(quotaPause, r.lead.left(now))
 	}
 	return 0
@@ -110,7 +110,7 @@ func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, 
 	slots, oldest := r.Slots(h, now), r.inFlight[0]
 	at := slices.Index(r.inFlight, request)
 	r.inFlight, r.bytes = slices.Delete(r.inFlight, at, at+1), r.bytes-request.bytes
-	r.lead.count(h, result, r.base.mean(), now)
+	r.lead.count(h, request, result, r.base.mean(), now)
 	result.Excused = r.lead.excuses(request, result, now)
 	switch {
 	case result.Verdict == inbox.VerdictRelease:
