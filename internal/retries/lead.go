@@ -30,7 +30,7 @@ type lead struct {
 	since, until time.Time // the concurrency alone would be busy during this time
 	risenAt      time.Time // when an added slot was last used
 	failures     float64   // of different messages, less what acceptances have made up for
-	suspectedAt  time.Time // when they reached quotaFailures
+	failingSince time.Time // when failures was last 0
 }
 
 // left returns what remains of the lead.
@@ -38,27 +38,31 @@ func (l *lead) left(now time.Time) time.Duration {
 	return max(instant.Earliest(l.until, l.risenAt.Add(quotaPeriod)).Sub(now), 0)
 }
 
-// count takes a result. usual is the mean time of an acceptance.
-func (l *lead) count(h *inbox.Handler, request Request, result *inbox.Result, usual time.Duration, now time.Time) {
+// count takes a result. usual has the answers that the concurrency alone has got.
+func (l *lead) count(h *inbox.Handler, request Request, result *inbox.Result, usual *round, now time.Time) {
 	if l.left(now) == 0 {
 		l.since, l.until, l.failures = now, now, 0
 	}
-	if !l.overQuota(now) {
-		l.suspectedAt = now
+	if l.failures == 0 {
+		l.failingSince = now
 	}
 	hasJustFailed := result.WasExcused || result.FailingFor > 0 && result.FailingFor < now.Sub(l.since)
 	switch {
 	case result.Verdict == inbox.VerdictDone:
 		l.until = instant.Earliest(l.until.Add(result.Duration/time.Duration(h.Concurrency)), now.Add(longestLead))
-		if l.overQuota(now) && request.at.Before(l.suspectedAt) { // it may have got the last of the quota
-			return
-		}
-		// A type that the app ignores needs no quota, so a quick acceptance says little.
-		work := min(float64(result.Duration)/float64(max(usual, 1)), 1)
-		l.failures = max(l.failures-failuresPerWork*work*work, 0)
+		l.failures = max(l.failures-failuresPerWork*l.weight(request, result, usual), 0)
 	case mayBeALimit(result) && Classify(result) != Unreachable && !hasJustFailed:
 		l.failures = min(l.failures+1, 2*quotaFailures)
 	}
+}
+
+// weight returns how much an acceptance speaks against a used-up quota.
+func (l *lead) weight(request Request, accepted *inbox.Result, usual *round) float64 {
+	if request.at.Before(l.failingSince) { // it may have got the last of the quota
+		return usual.failures()
+	}
+	work := min(float64(accepted.Duration)/float64(max(usual.mean(), 1)), 1)
+	return work * work // a type that the app ignores needs no quota
 }
 
 func (l *lead) overQuota(now time.Time) bool { return l.failures >= quotaFailures && l.left(now) > 0 }

@@ -41,13 +41,14 @@ func runRising(build func(*scenario), maxConcurrency int) (*world, outcome) {
 func TestAUsedUpQuotaKeepsTheOrder(t *testing.T) {
 	t.Parallel()
 	for name, build := range map[string]func(*scenario){
-		"many keys":         func(s *scenario) { s.addBacklog(900, 4) },
-		"few keys":          func(s *scenario) { s.addBacklog(30, 100) },
-		"it answers 503":    func(s *scenario) { s.addBacklog(100, 30); s.status = 503 },
-		"it answers 400":    func(s *scenario) { s.addBacklog(100, 30); s.status = 400 },
-		"two instances":     func(s *scenario) { s.addBacklog(900, 6); s.furtherInstances, s.perMinute = 1, 3400 },
-		"after the backlog": func(s *scenario) { s.addBacklog(400, 3); s.addPairs(100*time.Millisecond, false) },
-		"it asks for time":  func(s *scenario) { s.addBacklog(100, 30); s.status, s.retryAfter = 429, 20*time.Second },
+		"many keys":          func(s *scenario) { s.addBacklog(900, 4) },
+		"few keys":           func(s *scenario) { s.addBacklog(30, 100) },
+		"it answers 503":     func(s *scenario) { s.addBacklog(100, 30); s.status = 503 },
+		"it answers 400":     func(s *scenario) { s.addBacklog(100, 30); s.status = 400 },
+		"hardly enough keys": func(s *scenario) { s.addBacklog(15, 200) },
+		"two instances":      func(s *scenario) { s.addBacklog(900, 6); s.furtherInstances, s.perMinute = 1, 3400 },
+		"after the backlog":  func(s *scenario) { s.addBacklog(400, 3); s.addPairs(100*time.Millisecond, false) },
+		"it asks for time":   func(s *scenario) { s.addBacklog(100, 30); s.status, s.retryAfter = 429, 20*time.Second },
 		"most types need none": func(s *scenario) {
 			s.addBacklog(900, 10)
 			s.change(0.7, func(e *event) { e.ignored = true })

@@ -110,7 +110,7 @@ func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, 
 	slots, oldest := r.Slots(h, now), r.inFlight[0]
 	at := slices.Index(r.inFlight, request)
 	r.inFlight, r.bytes = slices.Delete(r.inFlight, at, at+1), r.bytes-request.bytes
-	r.lead.count(h, request, result, r.base.mean(), now)
+	r.lead.count(h, request, result, &r.base, now)
 	result.Excused = r.lead.excuses(request, result, now)
 	switch {
 	case result.Verdict == inbox.VerdictRelease:
