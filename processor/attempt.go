@@ -242,7 +242,7 @@ func (p *Processor) mustWait(b *batch, handler int64) bool {
 
 // limitAge parks a failed delivery if its message would be older than the handler's MaxAge at the next attempt.
 func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
-	if h.MaxAge > 0 && !r.Early && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > h.MaxAge {
+	if h.MaxAge > 0 && !r.Early && !r.Excused && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > h.MaxAge {
 		r.Verdict, r.Error = inbox.VerdictPermanent, inbox.ErrorText("too old for another attempt; "+r.Error)
 	}
 }

@@ -66,9 +66,6 @@ func mayPark(r inbox.Result) bool {
 	return r.Verdict == inbox.VerdictPermanent || r.Verdict == inbox.VerdictRetry && r.RetryCount >= r.MaxRetryCount
 }
 
-// isExcused is false if the message has turned out to be too old for another attempt.
-func isExcused(r *inbox.Result) bool { return r.Excused && r.Verdict == inbox.VerdictRetry }
-
 func attemptArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args := doneArgs(results)
 	args["owner"] = owner
@@ -81,8 +78,8 @@ func attemptArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 func (s *Store) failedArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 	args := attemptArgs(owner, results)
 	args["permanent"] = pg.Column(results, func(r *inbox.Result) bool { return r.Verdict == inbox.VerdictPermanent })
-	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted || isExcused(r) })
-	args["excused"] = pg.Column(results, isExcused)
+	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted || r.Excused })
+	args["excused"] = pg.Column(results, func(r *inbox.Result) bool { return r.Excused })
 	args["extra"] = pg.Column(results, func(r *inbox.Result) bool { return r.Early })
 	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration {
 		return retries.Delay(s.Snapshot().Handler(r.Handler), r)

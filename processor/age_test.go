@@ -1,0 +1,20 @@
+package processor
+
+import (
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// TestMaxAgeParksNoExcusedFailure: in an old backlog, a rise would park messages that the concurrency alone delivers.
+func TestMaxAgeParksNoExcusedFailure(t *testing.T) {
+	t.Parallel()
+	for excused, want := range map[bool]inbox.Verdict{true: inbox.VerdictRetry, false: inbox.VerdictPermanent} {
+		b, r := &batch{now: time.Now(), claimedAt: time.Now()}, inbox.Result{Verdict: inbox.VerdictRetry, Excused: excused}
+		r.ReceivedAt = b.now.Add(-time.Hour)
+		if b.limitAge(&inbox.Handler{MaxAge: time.Minute}, &r); r.Verdict != want {
+			t.Errorf("with Excused = %t, the verdict is %v, want %v", excused, r.Verdict, want)
+		}
+	}
+}
