@@ -24,7 +24,8 @@ CROSS JOIN LATERAL (
 ) AS ready
 CROSS JOIN LATERAL (
     SELECT count(*) AS n
-    FROM (SELECT FROM delivery WHERE handler_id = h.id AND status = 'MANUAL_REQUIRED' LIMIT @cap) AS d
+    FROM (SELECT FROM delivery WHERE handler_id = ANY (ARRAY [h.id]) AND status = 'MANUAL_REQUIRED' -- as in readWaiting
+          ORDER BY handler_id, id LIMIT @cap) AS d
 ) AS parked
 WHERE h.deleted_at IS NULL`
 
