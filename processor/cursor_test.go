@@ -36,16 +36,16 @@ func TestCursor(t *testing.T) {
 
 	// After half a second, the query starts at the earliest due time: an older delivery may have been released.
 	at, db = at.Add(earliestEvery), db.Add(earliestEvery)
-	if bound := c.next(at); !bound.Equal(old) {
-		t.Errorf("next look from %v, want the earliest due time: nothing older than %v was ready", bound, old)
+	if bound := c.next(at); !bound.Equal(old.Add(-commitGrace)) {
+		t.Errorf("next look from %v, want %v before %v, because an earlier one may have been locked", bound, commitGrace, old)
 	}
 	// A short page ends the backlog, and the earliest due time advances to now minus the grace period.
 	if more := c.claimed(claimsDue(old.Add(4*time.Second)), 2, db, at); more {
 		t.Errorf("a short page, and there is more?")
 	}
 	at, db = at.Add(time.Millisecond), db.Add(time.Millisecond)
-	if bound := c.next(at); !bound.Equal(old.Add(4 * time.Second)) {
-		t.Errorf("next look from %v, want the first one that was ready", bound)
+	if bound := c.next(at); !bound.Equal(old.Add(4*time.Second - commitGrace)) {
+		t.Errorf("next look from %v, want %v before the first one that was ready", bound, commitGrace)
 	}
 	c.claimed(nil, 2, db, at)
 	at = at.Add(time.Millisecond)
