@@ -67,9 +67,14 @@ func TestTheWaitBehindARejectedEvent(t *testing.T) {
 // which comes while they pause. The checkout's wait must not let the newer ones overtake those that served as checks.
 func TestEventsBehindALateCheckoutKeepTheirOrder(t *testing.T) {
 	t.Parallel()
+	t.Run("within 20 s", func(t *testing.T) { testALateCheckout(t, 5*time.Second, 20*time.Second) })
+	t.Run("after 20 s", func(t *testing.T) { testALateCheckout(t, 20*time.Second, 3*time.Minute) })
+}
+
+func testALateCheckout(t *testing.T, from, to time.Duration) {
 	for seed := *firstSeed; seed < *firstSeed+runsPerApp; seed++ {
 		s := &scenario{random: rand.New(rand.NewPCG(seed, 7)), passAfter: soon}
-		checkout := &event{at: s.between(5*time.Second, 20*time.Second), version: 4, kind: "created"}
+		checkout := &event{at: s.between(from, to), version: 4, kind: "created"}
 		for n := range 4 {
 			s.events = append(s.events, &event{at: time.Duration(n) * time.Second / 5, version: n, parent: checkout})
 		}
