@@ -44,7 +44,7 @@ func TestStoppedKeepsOrder(t *testing.T) {
 	t.Parallel()
 	for parked, want := range map[inbox.WhenParked][3]string{
 		inbox.WhenParkedBlock: {"MANUAL_REQUIRED WAITING", "DONE MANUAL_REQUIRED WAITING", "DONE PENDING WAITING"},
-		inbox.WhenParkedSkip:  {"MANUAL_REQUIRED PENDING", "DONE MANUAL_REQUIRED PENDING", "DONE WAITING PENDING"},
+		inbox.WhenParkedSkip:  {"MANUAL_REQUIRED PENDING", "DONE MANUAL_REQUIRED PENDING", "DONE PENDING WAITING"},
 	} {
 		f := newFixture(t)
 		f.KeepOrder(t, parked)

@@ -56,7 +56,7 @@ func InLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, run func() erro
 	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
 		args := pg.LaneArgs(lanes)
 		batch.Queue(requeueDelayedHeads, args)
-		batch.Queue(requeueProbes, args)
+		batch.Queue(requeueUntriedHeads, args)
 		batch.Queue(AdvanceSQL, args)
 	})
 }

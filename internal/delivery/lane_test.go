@@ -141,14 +141,25 @@ func TestLanes(t *testing.T) {
 			"retry: retried at skip, while a later one is under way", inbox.WhenParkedSkip,
 			func(t *testing.T, f *fixture, c inbox.Claim) {
 				f.MustRecord(t, storetest.Permanent(c))
+				f.MustClaim(t, 10)
 				retry(t, f, c)
-			}, "WAITING PENDING WAITING",
+			}, "WAITING PROCESSING WAITING",
 		},
 		{"retry: and is the next then", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.MustRecord(t, storetest.Permanent(c))
+			second := f.MustClaim(t, 10)[0]
 			retry(t, f, c)
-			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
+			f.MustRecord(t, storetest.Done(second))
 		}, "PENDING DONE WAITING"},
+		{"step back: a head that wasn't tried", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
+			f.MustRecord(t, storetest.Permanent(c))
+			retry(t, f, c)
+		}, "PENDING WAITING WAITING"},
+		{"step back: not a head that has failed", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
+			f.MustRecord(t, storetest.Permanent(c))
+			f.MustRecord(t, storetest.Failed(f.MustClaim(t, 10)[0]))
+			retry(t, f, c)
+		}, "WAITING FAILED WAITING"},
 		{"retry: retried at skip, after all others", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.MustRecord(t, storetest.Permanent(c))
 			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
@@ -161,11 +172,12 @@ func TestLanes(t *testing.T) {
 		{"retry: by a job", inbox.WhenParkedSkip, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.MustRecord(t, storetest.Permanent(c))
 			f.MustRecord(t, storetest.Permanent(f.MustClaim(t, 10)[0]))
+			third := f.MustClaim(t, 10)[0]
 			j := f.MustCreateJob(t, inbox.Job{Action: inbox.JobRetry})
 			if got := storetest.JobCounts(f.RunJob(t, j.ID, 1)); got != [3]int64{2, 2, 0} {
 				t.Errorf("the job came to %v", got)
 			}
-			f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0])) // the third was in flight
+			f.MustRecord(t, storetest.Done(third))
 		}, "PENDING WAITING DONE"},
 		{"discard: discarded at block", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.MustRecord(t, storetest.Permanent(c))
@@ -188,11 +200,12 @@ func TestLanes(t *testing.T) {
 			"replay: replayed behind another, and before those that came later", inbox.WhenParkedBlock,
 			func(t *testing.T, f *fixture, c inbox.Claim) {
 				f.MustRecord(t, storetest.Done(c))
+				second := f.MustClaim(t, 10)[0]
 				if made, err := f.Replay(t.Context(), storetest.Operator, c.Message, nil); err != nil || len(made) != 1 ||
 					made[0].Status != inbox.Waiting {
 					t.Errorf("Replay = %+v, %v, want one that waits", made, err)
 				}
-				f.MustRecord(t, storetest.Done(f.MustClaim(t, 10)[0]))
+				f.MustRecord(t, storetest.Done(second))
 			}, "PENDING DONE WAITING",
 		},
 		{"replay: by a job", inbox.WhenParkedBlock, func(t *testing.T, f *fixture, c inbox.Claim) {

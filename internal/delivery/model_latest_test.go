@@ -138,6 +138,7 @@ func (m *model) settleClaims(ended []*modelClaim) {
 			m.seen["repeat newest"]++
 			d.replayNo, d.requested = d.replayNo+1, false
 			m.enqueue(d)
+			m.stepBackUntried(d)
 			m.settle(d.object())
 		}
 	}
@@ -149,6 +150,7 @@ func (m *model) endDelay(d *modelDelivery) bool {
 		return false
 	}
 	m.seen["end delay"]++
+	m.stepBackUntried(d)
 	d.requested = true
 	for _, o := range m.deliveries {
 		isAhead := d.inLane() && o.handler == d.handler && o.message.orderKey == d.message.orderKey &&

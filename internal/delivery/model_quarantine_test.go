@@ -28,6 +28,18 @@ func (m *model) stepBack(accepted []*modelMessage) {
 	}
 }
 
+// stepBackUntried is the transition "step back", for the lane of a delivery that an operator or a replay has changed.
+func (m *model) stepBackUntried(changed *modelDelivery) {
+	for _, d := range m.filter(func(d *modelDelivery) bool { return d.is(inbox.Pending) && !d.hasFailed }) {
+		inSameLane := d.handler == changed.handler && d.message.orderKey == changed.message.orderKey
+		untriedAhead := func(o *modelDelivery) bool { return byNumber(o, d) < 0 && !o.hasFailed }
+		if inSameLane && slices.ContainsFunc(m.waitingWith(d), untriedAhead) {
+			m.seen["step back, untried"]++
+			d.status, d.probe = inbox.Waiting, false
+		}
+	}
+}
+
 // refuse puts a request into the quarantine, which reserves a number for each of its messages.
 func (r *modelRun) refuse(t *rapid.T) {
 	q := inbox.Quarantined{

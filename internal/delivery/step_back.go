@@ -39,9 +39,10 @@ CROSS JOIN LATERAL (SELECT id FROM delivery WHERE ` + waitingInLane + ` LIMIT 1)
 WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND w.id < l.head
   AND d.status NOT IN ('WAITING', 'PROCESSING', 'MANUAL_REQUIRED')`
 
-// requeueProbes does the same for a probe that would pass a message that an operator has just asked for.
-const requeueProbes = requeueLaterHeads + `
-  AND d.probe_until IS NOT NULL
+// requeueUntriedHeads does the same for a head that would pass a message that an operator has just asked for. A head
+// that has failed keeps its turn, unless it is a probe.
+const requeueUntriedHeads = requeueLaterHeads + `
+  AND (d.probe_until IS NOT NULL OR d.status = 'PENDING' AND d.first_failed_at IS NULL)
   AND d.id > (SELECT id FROM delivery WHERE first_failed_at IS NULL AND ` + waitingInLane + ` LIMIT 1)`
 
 // JoinLanes is InLanes for messages from the quarantine, which insert stores under the numbers of their arrival. A
