@@ -211,9 +211,10 @@ func (a *app) wantStale(most int) {
 		}
 		stale++
 		const noted = `SELECT count(*) FROM order_break JOIN inbox_message USING (id, received_at) WHERE message_id = $1`
-		if last := eventID(object, a.state[object]); a.world.Count(a.t, noted, last) == 0 {
-			a.t.Errorf("%s has left its object stale, and inboxd hasn't noted that", last)
-		}
+		last := eventID(object, a.state[object])
+		rig.Eventually(a.t, "inboxd has noted that "+last+" has left its object stale", func() bool {
+			return a.world.Count(a.t, noted, last) > 0
+		})
 	}
 	for _, times := range a.calls {
 		calls += len(times)

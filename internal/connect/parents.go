@@ -29,11 +29,14 @@ func newestWithoutParents(p *providers.Provider, v providers.Variant) providers.
 }
 
 // isUnsettled is true while new keys would do harm. They could overtake unfinished deliveries, and the replay for a
-// broken order wouldn't find the messages that have them.
+// broken order wouldn't find the messages that have them. The leader may not have found the latest break yet.
 const isUnsettled = `
 SELECT EXISTS (SELECT FROM unnest(@handlers::bigint[]) AS h (id)
                CROSS JOIN LATERAL (SELECT FROM ` + pg.UnfinishedOfH + ` AS d WHERE source_id = @source LIMIT 1) AS d)
-    OR EXISTS (SELECT FROM order_break WHERE source_id = @source AND handler_id = ANY (@handlers))`
+    OR EXISTS (SELECT FROM order_break WHERE source_id = @source AND handler_id = ANY (@handlers))
+    OR EXISTS (SELECT FROM outcome AS o
+               WHERE finished_at > (SELECT swept_to FROM order_sweep) AND source_id = @source
+                 AND handler_id + 0 = ANY (@handlers) AND ` + pg.MayBeOutOfTurn + `)`
 
 // SuggestParents returns the notes about the ordering and parent keys of enabled sources. It names only handlers that
 // the caller may change, but handlers must also have the others.

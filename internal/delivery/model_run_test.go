@@ -148,7 +148,7 @@ func (r *modelRun) reset(t *rapid.T) {
 	_, err := r.db.Pool.Exec(t.Context(), `
 DELETE FROM delivery; DELETE FROM lane; DELETE FROM outcome; DELETE FROM attempt; DELETE FROM inbox_biz_key;
 DELETE FROM inbox_key; DELETE FROM inbox_message; DELETE FROM latest_state; DELETE FROM quarantine;
-DELETE FROM handler_turn; DELETE FROM order_break;
+DELETE FROM handler_turn;
 UPDATE handler SET paused = false WHERE paused`)
 	r.must(t, err)
 	r.must(t, r.snapshots.Refresh(t.Context()))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/delivery"
+	"github.com/inboxd/inboxd/internal/orderbreak"
 	"github.com/inboxd/inboxd/internal/retries"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
@@ -127,6 +128,9 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 		}
 		a.review()
 		a.want("a3 a2")
+		if err := orderbreak.Find(t.Context(), a.DB.Pool(), orderbreak.OwnKeysOf(nil, nil)); err != nil {
+			t.Fatal(err)
+		}
 		if n := a.Value(t, `SELECT count(*) FROM order_break WHERE id = 2`); n != 1 {
 			t.Error("the break of order isn't noted")
 		}

@@ -43,7 +43,8 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 	if m.ExpiredLease.N > 0 {
 		v.warn(tally.Trouble{Shared: true})
 	}
-	// A break of order is over as soon as it is known, so its Since lets the incident open at once.
+	// A break of order is over as soon as it is known, so its Since lets the incident open at once. The replay of a
+	// finished delivery opens none, because the operator may mean it.
 	if at := m.OrderBreaks.At; v.recent(at, patience) {
 		v.warn(tally.Trouble{Since: at.Add(-patience), Until: at})
 	}

@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"context"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -47,7 +48,8 @@ func (db *DB) act(
 		return nil, err
 	}
 	selection := &delivery.Selection{At: j.CreatedAt, ByFilter: j.Filter.Messages == nil}
-	if j.Targets == nil { // otherwise the filter has the statuses of messages
+	// With targets, the filter has the statuses of messages.
+	if j.Targets == nil && !slices.Contains(j.Filter.Also, inbox.Discarded) {
 		selection.Result = j.Filter.Status
 	}
 	replay := delivery.Replay{Request: request, Targets: targetsOf(messages), Selection: selection}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -20,25 +19,22 @@ const (
         WHERE n.source_id + 0 = m.source_id AND (nullif(n.tenant, '') <> nullif(m.tenant, '')) IS NOT TRUE AND `
 	afterM = `(n.ordering_key, n.id) > (m.ordering_key, m.id) AND n.ordering_key <= m.ordering_key`
 
-	// acceptances joins the messages n to their acceptances o. An operator's DONE has no claim.
-	acceptances = `
-CROSS JOIN LATERAL (
-    SELECT handler_id, finished_at FROM outcome
-    WHERE id = n.id AND finished_at >= n.received_at - @slack::interval AND result = 'DONE' AND claim_token IS NOT NULL
-    OFFSET 0
-) AS o`
-
-	givenMessage = `(SELECT * FROM inbox_message WHERE id = @id AND received_at = @received_at) AS m`
+	// isAcceptance is true of an outcome that the handler has answered. An operator's DONE has no claim.
+	isAcceptance = `result = 'DONE' AND claim_token IS NOT NULL`
 
 	readNeighbours = `
-SELECT n.id, o.handler_id, n.event_time, n.received_at, o.finished_at, o.finished_at AS first_at
-FROM ` + givenMessage + `
+SELECT n.id, o.handler_id, n.event_time, o.finished_at
+FROM (SELECT * FROM inbox_message WHERE id = @id AND received_at = @received_at) AS m
 CROSS JOIN LATERAL (
     (` + ofKey + afterM + ` ORDER BY n.ordering_key, n.id LIMIT 200)
     UNION ALL
     (` + ofKey + `(n.ordering_key, n.id) <= (m.ordering_key, m.id) AND n.ordering_key >= m.ordering_key
      ORDER BY n.ordering_key DESC, n.id DESC LIMIT 200)
-) AS n` + acceptances
+) AS n
+CROSS JOIN LATERAL (
+    SELECT handler_id, finished_at FROM outcome
+    WHERE id = n.id AND finished_at >= n.received_at - @slack::interval AND ` + isAcceptance + ` OFFSET 0
+) AS o`
 )
 
 // Explain adds to each acceptance in a timeline whether the handler had accepted a newer message of the object before.
@@ -48,7 +44,13 @@ func Explain(ctx context.Context, conn pg.Conn, t *inbox.Timeline) error {
 	if t.Message.OrderingKey == "" || !slices.ContainsFunc(t.Events, unexplained) {
 		return nil
 	}
-	all, err := readAcceptances(ctx, conn, readNeighbours, t.Message.ID, t.Message.ReceivedAt, nil)
+	rows, _ := conn.Query(ctx, readNeighbours, pg.Planned, pgx.StrictNamedArgs{
+		"id": t.Message.ID, "received_at": t.Message.ReceivedAt, "slack": pg.LedgerSlack,
+	})
+	all, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (a acceptance, err error) {
+		err = row.Scan(&a.Message, &a.Handler, pg.Nullable(&a.EventTime), &a.At)
+		return a, err
+	})
 	if err != nil {
 		return fmt.Errorf("compare the order of messages: %w", pg.MapError(err))
 	}
@@ -61,19 +63,4 @@ func Explain(ctx context.Context, conn pg.Conn, t *inbox.Timeline) error {
 		}
 	}
 	return nil
-}
-
-// readAcceptances runs a statement about the given message. handler is nil unless the statement has that argument.
-func readAcceptances(
-	ctx context.Context, conn pg.Conn, sql string, message int64, receivedAt time.Time, handler *int64,
-) ([]acceptance, error) {
-	args := pgx.StrictNamedArgs{"id": message, "received_at": receivedAt, "slack": pg.LedgerSlack}
-	if handler != nil {
-		args["handler"] = *handler
-	}
-	rows, _ := conn.Query(ctx, sql, pg.Planned, args)
-	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (a acceptance, err error) {
-		err = row.Scan(&a.Message, &a.Handler, pg.Nullable(&a.EventTime), &a.ReceivedAt, &a.At, &a.FirstAt)
-		return a, err
-	})
 }

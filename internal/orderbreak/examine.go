@@ -1,0 +1,206 @@
+package orderbreak
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/pg"
+)
+
+// A suspect is examined again and again until its order is right, so a finding ends by itself after the repair.
+
+const (
+	// suspectColumns are the stored fields of a suspect. Only a break that has been reported expires.
+	suspectColumns = `id, handler_id, source_id, received_at, noted_at, examined_at IS NULL AS is_new,
+       broken_at IS NOT NULL AS is_reported,
+       broken_at IS NOT NULL AND greatest(broken_at, noted_at) < now() - @kept::interval AS has_expired`
+
+	// withHandlers lists the handlers that have suspects, without reading all rows.
+	withHandlers = `
+WITH RECURSIVE h (handler) AS (
+    SELECT min(handler_id) FROM order_break
+    UNION ALL
+    SELECT (SELECT min(handler_id) FROM order_break WHERE handler_id > h.handler) FROM h WHERE h.handler IS NOT NULL
+)`
+
+	// readNext has the suspects that have waited longest for an examination. The handlers take turns, so that a large
+	// replay to one of them doesn't delay the reports of the others.
+	readNext = withHandlers + `
+SELECT ` + suspectColumns + `
+FROM h CROSS JOIN LATERAL (
+    SELECT *, row_number() OVER () AS turn
+    FROM (SELECT * FROM order_break WHERE handler_id = h.handler ORDER BY examined_at NULLS FIRST LIMIT @page) AS b
+) AS b
+ORDER BY turn, examined_at NULLS FIRST LIMIT @page`
+
+	// readLatest has the latest acceptance of each suspect m, and of the newest messages n of its key. The handler must
+	// get those last. A message is coming again if it has a delivery that isn't parked, or if a job that has replayed the
+	// suspect is still on its way to it.
+	readLatest = `
+SELECT s.no, n.id, n.event_time, n.received_at, o.last_at, o.first_at, o.first_end < o.last_at,
+       (n.id > j.cursor AND n.id < j.top) IS TRUE OR EXISTS (
+           SELECT FROM delivery WHERE (id, handler_id) = (n.id, s.handler_id) AND status || '' <> 'MANUAL_REQUIRED'
+           OFFSET 0)
+FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @received::timestamptz[]))
+     WITH ORDINALITY AS s (id, handler_id, received_at, no)
+CROSS JOIN LATERAL (
+    SELECT id, received_at, source_id, tenant, ordering_key, event_time FROM inbox_message
+    WHERE id = s.id AND received_at = s.received_at LIMIT 1
+) AS m
+LEFT JOIN LATERAL (
+    SELECT j.cursor, j.top FROM job_delivery AS d
+    CROSS JOIN LATERAL (SELECT * FROM job WHERE id = d.job_id LIMIT 1) AS j
+    WHERE (d.id, d.handler_id) = (s.id, s.handler_id) AND j.status = 'running' AND j.action = 'replay' LIMIT 1
+) AS j ON true
+CROSS JOIN LATERAL (
+    (` + ofKey + afterM + ` AND n.received_at >= m.received_at - @slack::interval
+     ORDER BY n.ordering_key DESC, n.id DESC LIMIT 100)
+    UNION ALL
+    SELECT m.id, m.received_at, m.event_time
+) AS n
+CROSS JOIN LATERAL (
+    SELECT max(finished_at) FILTER (WHERE ` + isAcceptance + `) AS last_at,
+           min(finished_at) FILTER (WHERE ` + isAcceptance + `) AS first_at, min(finished_at) AS first_end
+    FROM outcome WHERE id = n.id AND handler_id = s.handler_id AND finished_at >= n.received_at - @slack
+) AS o
+WHERE o.last_at IS NOT NULL`
+
+	// isUnchanged is false of a suspect that was accepted again during its examination.
+	isUnchanged = `id = @id AND handler_id + 0 = @handler AND noted_at = @noted_at`
+
+	dropSuspect   = `DELETE FROM order_break WHERE ` + isUnchanged
+	keepSuspect   = `UPDATE order_break SET examined_at = now() WHERE ` + isUnchanged
+	reportSuspect = `
+UPDATE order_break
+SET examined_at = now(), resend = @resend, broken_at = coalesce(broken_at, now()),
+    replayed = CASE WHEN broken_at IS NULL THEN @replayed ELSE replayed END
+WHERE ` + isUnchanged
+
+	examinePage = 200
+)
+
+// suspect is a row of order_break: a delivery that its handler may have accepted after a newer message.
+type suspect struct {
+	Message, Handler, Source      int64
+	ReceivedAt, NotedAt           time.Time
+	IsNew, IsReported, HasExpired bool
+
+	latest []acceptance // sorted by number; see toResend
+	state  state
+	resend []int64 // set if the order is broken
+}
+
+// state is the result of an examination.
+type state int
+
+const (
+	inOrder state = iota
+	awaited       // all the messages that restore the order are on their way, as in a replay of a whole history
+	broken
+)
+
+func readSuspects(ctx context.Context, conn pg.Conn, sql string, args pgx.StrictNamedArgs) ([]*suspect, error) {
+	args["kept"] = keptFor
+	rows, _ := pg.QueryKept(ctx, conn, sql, args)
+	return pgx.CollectRows(rows, pgx.RowToAddrOfStructByPos[suspect])
+}
+
+// examineAll examines page after page, until one has nothing new.
+func examineAll(ctx context.Context, conn pg.Conn, keys OwnKeys) error {
+	for started := time.Now(); time.Since(started) < longestTurn; {
+		page, err := readSuspects(ctx, conn, readNext, pgx.StrictNamedArgs{"page": examinePage})
+		if err == nil {
+			err = examine(ctx, conn, keys, page)
+		}
+		if err != nil {
+			return fmt.Errorf("examine breaks of order: %w", pg.MapError(err))
+		}
+		if len(page) < examinePage || !slices.ContainsFunc(page, (*suspect).hasNews) {
+			break
+		}
+	}
+	return nil
+}
+
+func (s *suspect) hasNews() bool {
+	return s.IsNew || s.state == inOrder || s.state == broken && !s.IsReported
+}
+
+// examine sets the state of each suspect, and stores it. It forgets those that are in order.
+func examine(ctx context.Context, conn pg.Conn, keys OwnKeys, page []*suspect) error {
+	if len(page) == 0 {
+		return nil
+	}
+	if err := addLatest(ctx, conn, page); err != nil {
+		return err
+	}
+	for _, s := range page {
+		if s.judge(); s.state != broken {
+			continue
+		}
+		// The order may be right after all, if the messages are siblings. Only their bodies tell that.
+		if err := addOwnKeys(ctx, conn, keys(s.Source), s.latest); err != nil {
+			return err
+		}
+		s.judge()
+	}
+	return pg.KeepPlans(ctx, conn, func(batch *pgx.Batch) {
+		batch.Queue(lockSuspects)
+		for _, s := range page {
+			s.store(batch)
+		}
+	})
+}
+
+func addLatest(ctx context.Context, conn pg.Conn, page []*suspect) error {
+	rows, _ := pg.QueryKept(ctx, conn, readLatest, pgx.StrictNamedArgs{
+		"ids":      pg.Column(page, func(s **suspect) int64 { return (*s).Message }),
+		"handlers": pg.Column(page, func(s **suspect) int64 { return (*s).Handler }),
+		"received": pg.Column(page, func(s **suspect) time.Time { return (*s).ReceivedAt }),
+		"slack":    pg.LedgerSlack,
+	})
+	var (
+		no int
+		a  acceptance
+	)
+	fields := []any{&no, &a.Message, pg.Nullable(&a.EventTime), &a.ReceivedAt, &a.At, &a.FirstAt, &a.IsRepeat, &a.IsComing}
+	_, err := pgx.ForEachRow(rows, fields, func() error {
+		page[no-1].latest = append(page[no-1].latest, a)
+		return nil
+	})
+	for _, s := range page {
+		slices.SortFunc(s.latest, byNumber)
+	}
+	return err
+}
+
+// judge sets the state. A break that has been reported stays so until the handler has accepted its repair.
+func (s *suspect) judge() {
+	resend := toResend(s.Message, s.latest)
+	isMissing := func(a acceptance) bool { return !a.IsComing && slices.Contains(resend, a.Message) }
+	switch {
+	case resend == nil || s.HasExpired:
+		s.state, s.resend = inOrder, nil
+	case s.IsReported || slices.ContainsFunc(s.latest, isMissing):
+		s.state, s.resend = broken, resend
+	default:
+		s.state, s.resend = awaited, nil
+	}
+}
+
+func (s *suspect) store(batch *pgx.Batch) {
+	args := pgx.StrictNamedArgs{"id": s.Message, "handler": s.Handler, "noted_at": s.NotedAt}
+	switch s.state {
+	case inOrder:
+		batch.Queue(dropSuspect, args)
+	case awaited:
+		batch.Queue(keepSuspect, args)
+	case broken:
+		args["resend"], args["replayed"] = s.resend, s.latest[0].IsRepeat
+		batch.Queue(reportSuspect, args)
+	}
+}
