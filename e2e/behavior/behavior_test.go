@@ -2,7 +2,7 @@
 
 // Package behavior runs one script against two versions of inboxd, and compares what programs see of them.
 //
-//	go test -tags behavior ./e2e/behavior -old 4483eecccc8a
+//	go test -tags behavior ./e2e/behavior -old 7a080c206f75
 package behavior
 
 import (
