@@ -20,7 +20,7 @@ import (
 // secret signs the shops' events, and is the password or token of the other sources.
 const secret = "k7Qw2mZx9Lp4Vb8Rt5Ny"
 
-// StripeSecret signs the events of the source stripe in the dump of schema 87.
+// StripeSecret signs the events of the source stripe in the dumps from schema 87 on.
 const StripeSecret = "whsec_" + secret
 
 // NewApp starts the app behind all handlers. received returns the events' numbers, by path and shop.
