@@ -1351,7 +1351,8 @@ paths:
         Add `"handler": "books"` to the filter for one handler. After a bug, a replay with `handler` and
         `delivered_from` sends what that handler has accepted since then. The job's `outcome` reports the results.
         A replay of failed deliveries gets 409 if some were parked as late, unless it names a handler or the error
-        class `late`, or has `all`.
+        class `late`, or has `all`. The refusal lists the values of `last_error_class` that select the others. If a job
+        includes late events, the response has `late` and a `hint`.
 
         A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
         that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
@@ -5209,7 +5210,11 @@ components:
           type: array
           description: The handlers whose FAILED or parked deliveries this replay has left out.
           items: {type: string}
-        hint: {type: string, description: "With `failed_handlers`, the call that sends the message to them."}
+        hint:
+          type: string
+          description: |
+            With `failed_handlers`, the call that sends the message to them. If a delivery was parked as late, a note
+            that it is included.
 
     Delivery:
       type: object
@@ -6577,11 +6582,17 @@ components:
             The handlers with FAILED or parked deliveries that match the rest of the filter, and that this replay leaves
             out. It covers one page of the newest such deliveries. Only the response to `POST /jobs` has it.
           items: {type: string}
+        late:
+          type: object
+          description: |
+            For each handler, how many of the deliveries that this job sends were parked as late. They can overwrite
+            newer states. Counting has the limits of a dry run. Only the response to `POST /jobs` has it.
+          additionalProperties: {type: integer}
         hint:
           type: string
           description: |
             If the job has selected nothing or has `failed_handlers`, the call that may have been meant. If the request
-            had the status FAILED, a note that parked deliveries are included.
+            had the status FAILED, a note that parked deliveries are included. With `late`, a note on those events.
     JobOutcome:
       type: object
       description: |
@@ -6709,6 +6720,7 @@ components:
             filter, by status.
           items: {$ref: "#/components/schemas/Unfinished"}
         failed_handlers: {type: array, description: "The same as a job's `failed_handlers`.", items: {type: string}}
+        late: {type: object, description: "The same as a job's `late`.", additionalProperties: {type: integer}}
         hint: {type: string, description: "The same as a job's `hint`."}
     Unfinished:
       type: object

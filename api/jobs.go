@@ -40,10 +40,11 @@ func (s *server) CreateJob(ctx context.Context, request CreateJobRequestObject) 
 		}
 	}
 	leftOut := s.leftOutByJob(ctx, job)
-	hint := newJobHint(request.Body, job, leftOut)
+	late := s.lateInJob(ctx, job)
+	hint := withLateNote(newJobHint(request.Body, job, leftOut), late)
 	if or(in.DryRun, false) {
 		plan, err := s.planJob(ctx, job)
-		plan.FailedHandlers, plan.Hint = leftOut, hint
+		plan.FailedHandlers, plan.Late, plan.Hint = leftOut, late, hint
 		if len(plan.Instead) > 0 && hint == nil {
 			plan.Hint = emptyJobHint(job)
 		}
@@ -54,7 +55,7 @@ func (s *server) CreateJob(ctx context.Context, request CreateJobRequestObject) 
 		return nil, err
 	}
 	shown, err := s.showJobs(ctx, *job)
-	shown[0].FailedHandlers, shown[0].Hint = leftOut, hint
+	shown[0].FailedHandlers, shown[0].Late, shown[0].Hint = leftOut, late, hint
 	return CreateJob201JSONResponse(shown[0]), err
 }
 

@@ -41,6 +41,7 @@ func (s *server) ReplayMessage(
 		return nil, orNotFound(err, "message", request.ID)
 	}
 	s.wake()
+	late := lateAmong(r.message.Deliveries, queued)
 	leftOut := failedHandlers(slices.DeleteFunc(r.message.Deliveries, func(d inbox.DeliveryState) bool {
 		return slices.ContainsFunc(queued, func(q inbox.DeliveryState) bool { return q.DeliveryID == d.DeliveryID })
 	}))
@@ -48,6 +49,7 @@ func (s *server) ReplayMessage(
 	if len(leftOut) > 0 {
 		replayed.Hint = new(replayFailedCall(id, leftOut))
 	}
+	replayed.Hint = withLateNote(replayed.Hint, late)
 	return replayed, nil
 }
 
@@ -163,30 +165,6 @@ func failedAsRetry(in NewJob) (NewJob, error) {
 		f.All = new(true)
 	}
 	return in, nil
-}
-
-// refuseLate refuses a replay of failed deliveries that would also send some that were parked as late, unless it names
-// their handler or their error class. They could overwrite newer states at a healthy handler.
-func (s *server) refuseLate(ctx context.Context, j *inbox.Job) error {
-	namesHandlers := j.Targets == nil && j.Handler != "" || j.Targets != nil && j.Targets.IDs != nil
-	if namesHandlers || j.Filter.LastClass != "" || j.Filter.ErrorClass == inbox.ClassLate {
-		return nil
-	}
-	var sel selection
-	sel.Filter, sel.Text, sel.Expression = j.Filter, j.Search.Text, j.Search.Expression
-	sel.Filter.Status, sel.Filter.Also, sel.Filter.LastClass = inbox.ManualRequired, nil, inbox.ClassLate
-	var after inbox.DeliveryID
-	for {
-		page, _, err := s.selectedDeliveries(ctx, sel, after, 1)
-		if len(page.Items) > 0 {
-			return conflict(`This replay would also send events that %s has parked as late, after newer ones. `+
-				`Choose a handler with filter.handler, or send everything with the filter {"failed": true, "all": true}.`,
-				page.Items[0].Handler)
-		}
-		if after = page.Next; err != nil || after.Message == 0 {
-			return err
-		}
-	}
 }
 
 // leftOutByJob returns the handlers with failed deliveries that match a replay job, apart from their status. It reads

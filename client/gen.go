@@ -2573,11 +2573,15 @@ type Job struct {
 	Handlers   []string   `json:"handlers,omitempty"`
 
 	// Hint If the job has selected nothing or has `failed_handlers`, the call that may have been meant. If the request
-	// had the status FAILED, a note that parked deliveries are included.
-	Hint  *string `json:"hint,omitempty"`
-	ID    string  `json:"id"`
-	Moved int64   `json:"moved"`
-	Note  *string `json:"note,omitempty"`
+	// had the status FAILED, a note that parked deliveries are included. With `late`, a note on those events.
+	Hint *string `json:"hint,omitempty"`
+	ID   string  `json:"id"`
+
+	// Late For each handler, how many of the deliveries that this job sends were parked as late. They can overwrite
+	// newer states. Counting has the limits of a dry run. Only the response to `POST /jobs` has it.
+	Late  map[string]int `json:"late,omitempty"`
+	Moved int64          `json:"moved"`
+	Note  *string        `json:"note,omitempty"`
 
 	// Outcome The results of the deliveries that a retry or replay job has queued. The job status `done` means only that the
 	// job has queued them all. Each delivery is in exactly one of the counts from `delivered` to `uncounted`, and
@@ -2802,6 +2806,9 @@ type JobPlan struct {
 	// Instead Set if the job would act on no deliveries. Counts the unfinished deliveries that match the rest of the
 	// filter, by status.
 	Instead []Unfinished `json:"instead,omitempty"`
+
+	// Late The same as a job's `late`.
+	Late map[string]int `json:"late,omitempty"`
 
 	// Searched The progress of a search within this page.
 	Searched *Searched `json:"searched,omitempty"`
@@ -4408,7 +4415,8 @@ type Replayed struct {
 	// FailedHandlers The handlers whose FAILED or parked deliveries this replay has left out.
 	FailedHandlers []string `json:"failed_handlers,omitempty"`
 
-	// Hint With `failed_handlers`, the call that sends the message to them.
+	// Hint With `failed_handlers`, the call that sends the message to them. If a delivery was parked as late, a note
+	// that it is included.
 	Hint *string `json:"hint,omitempty"`
 }
 
@@ -6581,7 +6589,8 @@ type ClientInterface interface {
 	// Add `"handler": "books"` to the filter for one handler. After a bug, a replay with `handler` and
 	// `delivered_from` sends what that handler has accepted since then. The job's `outcome` reports the results.
 	// A replay of failed deliveries gets 409 if some were parked as late, unless it names a handler or the error
-	// class `late`, or has `all`.
+	// class `late`, or has `all`. The refusal lists the values of `last_error_class` that select the others. If a job
+	// includes late events, the response has `late` and a `hint`.
 	//
 	// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
 	// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
@@ -6605,7 +6614,8 @@ type ClientInterface interface {
 	// Add `"handler": "books"` to the filter for one handler. After a bug, a replay with `handler` and
 	// `delivered_from` sends what that handler has accepted since then. The job's `outcome` reports the results.
 	// A replay of failed deliveries gets 409 if some were parked as late, unless it names a handler or the error
-	// class `late`, or has `all`.
+	// class `late`, or has `all`. The refusal lists the values of `last_error_class` that select the others. If a job
+	// includes late events, the response has `late` and a `hint`.
 	//
 	// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
 	// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
@@ -8506,7 +8516,8 @@ func (c *Client) ListJobs(ctx context.Context, params *ListJobsParams, reqEditor
 // Add `"handler": "books"` to the filter for one handler. After a bug, a replay with `handler` and
 // `delivered_from` sends what that handler has accepted since then. The job's `outcome` reports the results.
 // A replay of failed deliveries gets 409 if some were parked as late, unless it names a handler or the error
-// class `late`, or has `all`.
+// class `late`, or has `all`. The refusal lists the values of `last_error_class` that select the others. If a job
+// includes late events, the response has `late` and a `hint`.
 //
 // A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
 // that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
@@ -8540,7 +8551,8 @@ func (c *Client) CreateJobWithBody(ctx context.Context, contentType string, body
 // Add `"handler": "books"` to the filter for one handler. After a bug, a replay with `handler` and
 // `delivered_from` sends what that handler has accepted since then. The job's `outcome` reports the results.
 // A replay of failed deliveries gets 409 if some were parked as late, unless it names a handler or the error
-// class `late`, or has `all`.
+// class `late`, or has `all`. The refusal lists the values of `last_error_class` that select the others. If a job
+// includes late events, the response has `late` and a `hint`.
 //
 // A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
 // that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
@@ -16241,7 +16253,8 @@ type ClientWithResponsesInterface interface {
 	// Add `"handler": "books"` to the filter for one handler. After a bug, a replay with `handler` and
 	// `delivered_from` sends what that handler has accepted since then. The job's `outcome` reports the results.
 	// A replay of failed deliveries gets 409 if some were parked as late, unless it names a handler or the error
-	// class `late`, or has `all`.
+	// class `late`, or has `all`. The refusal lists the values of `last_error_class` that select the others. If a job
+	// includes late events, the response has `late` and a `hint`.
 	//
 	// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
 	// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
@@ -16265,7 +16278,8 @@ type ClientWithResponsesInterface interface {
 	// Add `"handler": "books"` to the filter for one handler. After a bug, a replay with `handler` and
 	// `delivered_from` sends what that handler has accepted since then. The job's `outcome` reports the results.
 	// A replay of failed deliveries gets 409 if some were parked as late, unless it names a handler or the error
-	// class `late`, or has `all`.
+	// class `late`, or has `all`. The refusal lists the values of `last_error_class` that select the others. If a job
+	// includes late events, the response has `late` and a `hint`.
 	//
 	// A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
 	// that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
@@ -23482,7 +23496,8 @@ func (c *ClientWithResponses) ListJobsWithResponse(ctx context.Context, params *
 // Add `"handler": "books"` to the filter for one handler. After a bug, a replay with `handler` and
 // `delivered_from` sends what that handler has accepted since then. The job's `outcome` reports the results.
 // A replay of failed deliveries gets 409 if some were parked as late, unless it names a handler or the error
-// class `late`, or has `all`.
+// class `late`, or has `all`. The refusal lists the values of `last_error_class` that select the others. If a job
+// includes late events, the response has `late` and a `hint`.
 //
 // A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
 // that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The
@@ -23512,7 +23527,8 @@ func (c *ClientWithResponses) CreateJobWithBodyWithResponse(ctx context.Context,
 // Add `"handler": "books"` to the filter for one handler. After a bug, a replay with `handler` and
 // `delivered_from` sends what that handler has accepted since then. The job's `outcome` reports the results.
 // A replay of failed deliveries gets 409 if some were parked as late, unless it names a handler or the error
-// class `late`, or has `all`.
+// class `late`, or has `all`. The refusal lists the values of `last_error_class` that select the others. If a job
+// includes late events, the response has `late` and a `hint`.
 //
 // A job acts on the deliveries that match the filter at the time when the job is created. It ignores deliveries
 // that are parked or finished later. It skips a delivery whose status changes before the job reaches it. The

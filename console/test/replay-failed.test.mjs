@@ -126,6 +126,56 @@ test('a replay sends what has failed', async t => {
   })
 })
 
+test('a dialog says what a replay can overwrite', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  const { settings } = await inboxd.call('GET', '/sources/shop')
+  await inboxd.call('PATCH', '/sources/shop', {
+    settings: { ...settings, event_time: { from: '{json:at}', unit: 's' } }
+  })
+  /** @type {any} */
+  let answer = 200
+  const [books, ledger] = [await handler(t), await handler(t, () => answer)]
+  await inboxd.call('POST', '/handlers', { name: 'books', url: books.url, sources: ['shop'], late: 'hold' })
+  await inboxd.call('POST', '/handlers', { name: 'ledger', url: ledger.url, sources: ['shop'], ordering: 'key' })
+  const count = async status => (await inboxd.call('GET', '/deliveries?source=shop&status=' + status)).items
+  await post(inboxd, { id: 'newer', type: 'paid', key: 'a', body: { at: 1700000020 } })
+  await until(async () => (await count('DONE')).length === 2)
+  answer = parks
+  await post(inboxd, { id: 'older', type: 'paid', key: 'a', body: { at: 1700000010 } })
+  await until(async () => (await count('MANUAL_REQUIRED')).length === 2)
+  const [{ message }] = await count('MANUAL_REQUIRED')
+
+  const page = await open(t, inboxd, { token: await inboxd.token('operate') })
+  const dialog = page.getByRole('dialog')
+  const late = dialog.getByText('books has parked as late')
+  const order = dialog.getByText('Old events can overwrite newer ones')
+  for (const path of ['/messages/' + message, '/messages?source=shop'])
+    await t.test(path + ' selects a late event only on request', async () => {
+      await page.goto('/console' + path)
+      await page.getByRole('button', { name: 'Replay…' }).click()
+      await dialog.getByRole('checkbox', { checked: true }).first().waitFor()
+      assert.equal(await dialog.getByLabel('books').isChecked(), false)
+      await order.waitFor()
+      assert.equal(await late.count(), 0)
+      await dialog.getByLabel('books').check()
+      await late.waitFor()
+      await lookAround(page, 'replay-late')
+      await dialog.getByLabel('ledger').uncheck()
+      await order.waitFor({ state: 'hidden' })
+    })
+
+  for (const [name, note] of Object.entries({ books: late, ledger: order }))
+    await t.test('the retry on the page Parked: ' + name, async () => {
+      await page.goto('/console/parked?handler=' + name)
+      await page
+        .getByRole('button', { name: /^Retry/ })
+        .first()
+        .click()
+      await note.waitFor()
+    })
+})
+
 test('Parked shows why deliveries are retried, and only the keys at which something waits', async t => {
   const inboxd = await start(t)
   await shop(inboxd)

@@ -11,6 +11,7 @@ import { useGet, useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { Mark } from './lib/status'
 import { reasonLabel } from './refusal-reasons'
+import { ReplayNotes, recipientsOf } from './replay-notes'
 import type { Me } from './signin'
 
 type Action = Schemas['FindingAction']
@@ -121,6 +122,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
   const job = a.operation === 'CreateJob'
   const plan = useLoad(async () => (job ? await request<Schemas['JobPlan']>(a, { dry_run: true }) : undefined), '')
   const p = plan.data
+  const repairsOrder = job && (a.body as Schemas['NewJob']).filter.out_of_order === true
   const n =
     p && `${count({ count: p.deliveries, at_least: p.at_least })} ${p.deliveries === 1 ? 'delivery' : 'deliveries'}`
   return (
@@ -134,6 +136,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
       <ErrorBox error={plan.error} />
       {job && plan.error === undefined ? <p>{n ? `This sends ${n} now, oldest first.` : 'Counting…'}</p> : null}
       {job && atHandler ? <Following handler={subject} /> : null}
+      {job && !repairsOrder ? <ReplayNotes to={recipientsOf(p)} /> : null}
       <Command text={a.command} />
     </ActionDialog>
   )

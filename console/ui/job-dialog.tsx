@@ -8,6 +8,7 @@ import { ActionDialog } from './lib/action-dialog'
 import { Command } from './lib/copy'
 import { count } from './lib/format'
 import { ErrorBox } from './lib/page'
+import { ReplayNotes, recipientsOf } from './replay-notes'
 
 type Filter = Schemas['JobFilter']
 const explanations = {
@@ -63,6 +64,7 @@ export function JobDialog({
       ) : (
         <PlanTable plan={plan} />
       )}
+      {action === 'retry' ? <ReplayNotes to={recipientsOf(plan)} /> : null}
       {action === 'retry' ? <PaceField pace={pace} set={setPace} deliveries={plan?.deliveries ?? 0} /> : null}
       <Command text={commandOf({ action, filter, pace })} />
     </ActionDialog>

@@ -6,6 +6,7 @@ import { ActionDialog } from './lib/action-dialog'
 import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { hasFailed, isFinished, Status } from './lib/status'
+import { ReplayNotes } from './replay-notes'
 
 interface Props {
   id: string
@@ -30,15 +31,17 @@ export function ReplayDialog({ id, deliveries, close, done }: Props): JSX.Elemen
   const listed = deliveries.length > 0 ? deliveries : planned.map(handler => ({ handler, status: '' }))
   const rows = listed.map(({ handler, status }) => {
     const failed = hasFailed(status)
+    const late = deliveries.some(d => d.handler === handler && failed && d.last_error_class === 'late')
     const possible = failed || (planned.includes(handler) && (status === '' || isFinished(status)))
     const choice = `${handler} ${failed}` // a delivery that succeeds while the dialog is open loses its check mark
     return {
       handler,
       status,
       failed,
+      late,
       possible,
       choice,
-      checked: possible && (choices[choice] ?? failed !== allFinished)
+      checked: possible && (choices[choice] ?? (failed !== allFinished && !late))
     }
   })
   rows.sort((a, b) => a.handler.localeCompare(b.handler))
@@ -69,7 +72,8 @@ export function ReplayDialog({ id, deliveries, close, done }: Props): JSX.Elemen
                 disabled={!row.possible}
                 onChange={() => setChoices({ ...choices, [row.choice]: !row.checked })}
               />{' '}
-              <span>{withHost(row.handler)}</span> {row.status === '' ? null : <Status of={row.status} />}
+              <span>{withHost(row.handler)}</span> {row.late ? <small>late</small> : null}{' '}
+              {row.status === '' ? null : <Status of={row.status} />}
             </label>
           ))}
         </fieldset>
@@ -83,6 +87,7 @@ export function ReplayDialog({ id, deliveries, close, done }: Props): JSX.Elemen
           <code>inbox-replay</code>. An app that skips known event IDs ignores it.
         </p>
       ) : null}
+      <ReplayNotes to={to.map(row => ({ name: row.handler, deliveries: 1, late: row.late ? 1 : 0 }))} />
       {deliveries.some(d => !hasFailed(d.status) && !isFinished(d.status)) ? (
         <p>A delivery that is waiting or in flight can’t be replayed yet.</p>
       ) : null}

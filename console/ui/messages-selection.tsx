@@ -14,6 +14,7 @@ import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { EraseDialog } from './message'
 import { type List, pageSize } from './message-list'
+import { ReplayNotes } from './replay-notes'
 import type { Me } from './signin'
 
 const actions = {
@@ -146,18 +147,22 @@ function SelectionDialog(p: {
   const [action, setAction] = useState(p.action === 'replay' && !listsFinished ? 'retry' : p.action)
   const counted = useLoad(signal => dryRun(action, filter, signal), action)
   const { plan, names = [] } = (counted.data?.action === action ? counted.data : undefined) ?? {}
-  const firstChoice = filter.handler === undefined ? undefined : [filter.handler]
-  const [choice, setChoice] = useState(firstChoice)
+  const [choice, setChoice] = useState<string[]>()
   const [pace, setPace] = useState(0)
-  const handlers = choice ?? names
   const withHost = useWithHost()
   const at = (name: string) => plan?.handlers?.[name] ?? 0
+  const late = (name: string) => plan?.late?.[name] ?? 0
+  // A handler that has only late events is healthy, and they could overwrite its newer states.
+  const onlyLate = (name: string) => late(name) > 0 && late(name) >= at(name)
+  const handlers = choice ?? names.filter(name => name === (filter.handler ?? name) && !onlyLate(name))
   const amount = (n: number) => count({ count: n, at_least: plan?.at_least })
   const n = handlers.reduce((n, name) => n + at(name), 0)
   const ready = handlers.length > 0 && (n > 0 || plan?.at_least === true)
   const searched = plan?.searched
   const job = { action, filter, handlers, pace }
-  const retriesAll = action === 'retry' && handlers.length > 1 && handlers.length === names.length
+  // The command for all handlers would refuse late events.
+  const retriesAll =
+    action === 'retry' && !handlers.some(late) && handlers.length > 1 && handlers.length === names.length
   return (
     <ActionDialog
       title={`${verbs[p.action]} ${filter.messages === undefined ? 'all matches' : 'the selected messages'}?`}
@@ -178,7 +183,7 @@ function SelectionDialog(p: {
             value={action}
             onChange={e => {
               setAction(e.currentTarget.value as Action)
-              setChoice(firstChoice)
+              setChoice(undefined)
             }}
           >
             <option value="retry">Failed and parked</option>
@@ -209,11 +214,15 @@ function SelectionDialog(p: {
                   checked={handlers.includes(name)}
                   onChange={() => setChoice(names.filter(h => handlers.includes(h) !== (h === name)))}
                 />{' '}
-                <span>{withHost(name)}</span> <b>{amount(at(name))}</b>
+                <span>{withHost(name)}</span> {late(name) > 0 ? <small>{count(late(name))} late</small> : null}{' '}
+                <b>{amount(at(name))}</b>
               </label>
             ))}
           </fieldset>
           <PlanTable plan={{ ...plan, groups: plan.groups.filter(g => handlers.includes(g.handler)) }} />
+          {action === 'discard' ? null : (
+            <ReplayNotes to={handlers.map(name => ({ name, deliveries: at(name), late: late(name) }))} />
+          )}
           {action === 'discard' ? null : <PaceField pace={pace} set={setPace} deliveries={n} />}
           {ready ? <Command text={commandOf(retriesAll ? { ...job, handlers: ['*'] } : job)} /> : null}
         </>

@@ -3,8 +3,14 @@
 package delivery_test
 
 import (
+	"bytes"
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
+	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
@@ -42,7 +48,7 @@ func TestReplayFailedRefusesLateDeliveries(t *testing.T) {
 		t.Run(flags, func(t *testing.T) {
 			wantStatus, wantExit, texts := http.StatusOK, 0, []string{}
 			if test.refused {
-				wantStatus, wantExit, texts = http.StatusConflict, rig.ExitConflict, []string{"books", "--handler", "--all"}
+				wantStatus, wantExit, texts = http.StatusConflict, rig.ExitConflict, []string{"books", "--last-error-class late"}
 			}
 			job := object{"action": "replay", "filter": test.filter, "dry_run": true}
 			status, err := rig.Operators{URL: i.Admin, Token: i.Token}.Call(t.Context(), http.MethodPost, "/jobs", job, nil)
@@ -53,5 +59,83 @@ func TestReplayFailedRefusesLateDeliveries(t *testing.T) {
 		})
 	}
 	i.Expect(t, rig.ExitConflict, "replay --failed")
-	i.Expect(t, 0, "deliveries retry --source stripe --wait", "1 delivered")
+	i.Expect(t, 0, "deliveries retry --source stripe --wait", "1 delivered", "books has parked as late")
+}
+
+// The advice of a refusal sends all that has failed, and no late event. Whatever sends one says so.
+func TestLateDeliveriesAreNeverSentInSilence(t *testing.T) {
+	t.Parallel()
+	w := rig.NewWorld(t)
+	i := w.Start(t)
+	var up atomic.Bool
+	app := rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, body []byte) {
+		switch {
+		case up.Load():
+		case bytes.Contains(body, []byte("rejected")):
+			w.WriteHeader(http.StatusUnprocessableEntity)
+		case bytes.Contains(body, []byte("moved")):
+			w.Header().Set("Location", "/elsewhere")
+			w.WriteHeader(http.StatusFound)
+		}
+	})
+	i.Expect(t, 0, "connect stripe --to "+app.URL+" --secret-file "+rig.TempFile(t, storySecret))
+	i.Expect(t, 0, "handlers create books --source stripe --late hold --permanent-status 422 --backoff-base 1h --to "+app.URL)
+	i.Expect(t, 0, "handlers pause stripe")
+	postRefund(t, i, "a", 20)
+	rig.Eventually(t, "the newer event is accepted", func() bool { return w.Count(t, `SELECT count(*) FROM outcome`) == 1 })
+	postRefund(t, i, "a", 10)
+	postRefund(t, i, "rejected", 10)
+	postRefund(t, i, "moved", 10)
+	failures := func() int { return w.Count(t, `SELECT count(*) FROM delivery WHERE last_class IS NOT NULL`) }
+	rig.Eventually(t, "three deliveries have failed", func() bool { return failures() == 3 })
+
+	const note = "books has parked as late"
+	for line, want := range map[string]bool{
+		"replay --failed --handler books":                    true,
+		"replay --failed --all":                              true,
+		"replay --failed 2":                                  true,
+		"deliveries retry --source stripe":                   true,
+		"parked retry --all":                                 true,
+		"messages retry --source stripe":                     true,
+		"messages retry --handler stripe --to-handler books": true,
+		"messages retry --source stripe --to-handler stripe": false,
+		"replay --failed --handler books --messages 3,4":     false,
+		"replay --failed --last-error-class status":          false,
+		"replay --failed 3":                                  false,
+		"parked discard --all":                               false,
+	} {
+		out, beside := i.Say(t, 0, strings.Fields(line+" --dry-run --json")...)
+		if strings.Contains(beside, note) != want || !json.Valid([]byte(out)) {
+			t.Errorf("inboxd %s prints %q and %q; want JSON, and a note on late events: %v", line, out, beside, want)
+		}
+	}
+	type object = map[string]any
+	for path, body := range map[string]object{
+		"/jobs":              {"action": "replay", "filter": object{"status": "FAILED", "handler": "books"}, "dry_run": true},
+		"/messages/2/replay": {"failed": true, "dry_run": true},
+	} {
+		var answer struct{ Hint string }
+		i.Call(t, http.MethodPost, path, body, &answer)
+		rig.WantTexts(t, "the hint of "+path, answer.Hint, note)
+	}
+	_, err := rig.Operators{URL: i.Admin, Token: i.Token}.Call(t.Context(), http.MethodPost, "/jobs",
+		object{"action": "replay", "filter": object{"failed": true}}, nil)
+	rig.WantTexts(t, "the API's refusal", fmt.Sprint(err), "last_error_class", "status, redirect.")
+
+	i.Expect(t, rig.ExitConflict, "replay --status parked --dry-run",
+		"inboxd replay --status parked --last-error-class status --dry-run\n")
+	up.Store(true)
+	_, refusal := i.Say(t, rig.ExitConflict, "replay", "--failed", "--source", "stripe")
+	advised := regexp.MustCompile(`inboxd (replay .*--source stripe.*)`).FindAllStringSubmatch(refusal, -1)
+	if len(advised) != 2 {
+		t.Fatalf("the refusal must advise a replay for each of two classes:\n%s", refusal)
+	}
+	for _, line := range advised {
+		i.Expect(t, 0, line[1]+" --wait", "1 delivered")
+	}
+	if n := w.Count(t, `SELECT count(*) FROM delivery WHERE last_class = 'late'`); n != 1 || failures() != 1 {
+		t.Fatalf("%d deliveries are left and %d of them are late, want only the late one", failures(), n)
+	}
+	i.Expect(t, rig.ExitConflict, "replay --failed", "Nothing else has failed")
+	i.Expect(t, 0, "handlers resume books --retry --wait", note, "1 delivered")
 }

@@ -15,6 +15,7 @@ import (
 	"cmp"
 	"iter"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -52,6 +53,30 @@ type Set struct {
 	Delivery
 	LastErrorClass     *LastClass `api:"last_error_class" stored:"LastClass" placeholder:"CLASS" help:"Select deliveries whose last attempt failed with this class of error."`
 	LastResponseStatus *int       `api:"last_response_status" stored:"-" placeholder:"N" help:"Select deliveries whose last attempt received this HTTP status code; 0 means no response."`
+}
+
+// Classes lists the error classes that an attempt can have.
+var Classes = []inbox.Class{
+	inbox.ClassStatus, inbox.ClassTimeout, inbox.ClassConnection, inbox.ClassTLS, inbox.ClassRefused, inbox.ClassRedirect,
+	inbox.ClassRequest, inbox.ClassToken, inbox.ClassLate, inbox.ClassFunction, inbox.ClassResult, inbox.ClassUnroutable,
+	inbox.ClassLeaseExpired,
+}
+
+// FailedBesidesLate returns the values of last_error_class, other than late, for which exists finds a delivery.
+func FailedBesidesLate(exists func(inbox.Class) (bool, error)) (classes []string, err error) {
+	for _, class := range append(slices.Clone(Classes), inbox.ClassUnknown) {
+		if class == inbox.ClassLate {
+			continue
+		}
+		found, err := exists(class)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			classes = append(classes, string(class))
+		}
+	}
+	return classes, nil
 }
 
 // LastClass is the class of a latest attempt, which can also be inbox.ClassUnknown.

@@ -34,7 +34,8 @@ func appliesTo(action inbox.JobAction, status inbox.Status) bool {
 func (db *DB) targetItems(
 	ctx context.Context, j *inbox.Job, m *inbox.MessageState, registered []*inbox.Handler,
 ) ([]inbox.JobItem, error) {
-	f := &j.Filter
+	f := j.Filter
+	f.LastClass = "" // it selects among the targets' deliveries, and no messages
 	if !f.Wants(m) {
 		return nil, nil
 	}
@@ -51,7 +52,7 @@ func (db *DB) targetItems(
 	var items []inbox.JobItem
 	for _, d := range m.Deliveries {
 		// The filter's handler has selected the message for all targets. Without one, each delivery must match.
-		matches := f.HandlerID != 0 || f.WantsDelivery(d)
+		matches := (f.HandlerID != 0 || f.WantsDelivery(d)) && (j.Filter.LastClass == "" || d.LastClass == j.Filter.LastClass)
 		if matches && appliesTo(j.Action, d.Status) && !changedSince(j, d) && !skipsSuperseded(j, d) {
 			items = db.appendItem(items, registered, m, inbox.JobItem{
 				HandlerID: d.DeliveryID.Handler, ClaimSeq: d.ClaimSeq, ReplayNo: d.ReplayNo,

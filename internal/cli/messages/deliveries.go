@@ -172,6 +172,7 @@ func (cmd *deliveriesRetry) Run(ctx context.Context, c *cli.IO) error {
 	if err != nil {
 		return err
 	}
+	HintLate(c, countLate(retried))
 	var failure error
 	if cmd.Wait && len(retried) > 0 {
 		retried, failure = cmd.awaitDeliveries(ctx, c, api, retried)

@@ -148,6 +148,10 @@ func runJob(
 			return err
 		}
 		writeSearched(c.Err, plan.Searched)
+		HintLate(c, plan.Late)
+		if mayBreakOrder(job) {
+			hintOrder(ctx, c, api, plannedHandlers(plan))
+		}
 		explainEmptySelection(c, job, plan)
 		hintLeftOut(c, job, plan.FailedHandlers)
 		return nil
@@ -156,13 +160,17 @@ func runJob(
 	if err != nil {
 		return err
 	}
-	leftOut := created.FailedHandlers // only this response has them
+	leftOut, late := created.FailedHandlers, created.Late // only this response has them
+	HintLate(c, late)
+	if mayBreakOrder(job) {
+		hintOrder(ctx, c, api, possibleHandlers(job))
+	}
 	defer hintLeftOut(c, job, leftOut)
 	if !flags.Detach {
 		if created, err = wait.followJob(ctx, c, created, JobReader(ctx, api, created.ID)); err != nil {
 			return err
 		}
-		created.FailedHandlers = leftOut
+		created.FailedHandlers, created.Late = leftOut, late
 	}
 	if err := cmp.Or(showJob(c, f.PrintFlags, created), wait.jobStatus(created)); err != nil {
 		return err

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/filters"
 )
@@ -76,34 +75,6 @@ func (cmd *ReplayCommand) runFailed(ctx context.Context, c *cli.IO) error {
 	return runJob(ctx, c, &cmd.RemoteFlags, cmd.jobFlags, cmd.WaitFlags, job)
 }
 
-// refuseLate refuses to send deliveries that were parked as late, unless the flags ask for them. The server checks this
-// only for the action replay.
-func (cmd *ReplayCommand) refuseLate(ctx context.Context, c *cli.IO) error {
-	namesClass := cmd.LastErrorClass != nil || cmd.ErrorClass != nil && *cmd.ErrorClass == inbox.ClassLate
-	if cmd.All || cmd.Handler != nil || namesClass {
-		return nil
-	}
-	api, err := cmd.Connect()
-	if err != nil {
-		return err
-	}
-	params := filters.To[client.ListDeliveriesParams](cmd.Set)
-	params.Status, params.Limit = new(client.DeliveryStatusMANUALREQUIRED), new(1)
-	params.LastErrorClass = new(client.ListDeliveriesParamsLastErrorClassLate)
-	for {
-		page, err := client.Read[client.DeliveryList](api.ListDeliveries(ctx, &params))
-		if len(page.Items) > 0 {
-			fmt.Fprintf(c.Err, "Nothing was sent: this replay would also send events that %s has parked as late, "+
-				"after newer ones.\nChoose a handler with --handler, or send everything with: %s --all\n",
-				page.Items[0].Handler, retryCommand)
-			return cli.ExitError(cli.ExitConflict)
-		}
-		if params.Cursor = page.Next; err != nil || page.Next == nil {
-			return err
-		}
-	}
-}
-
 // checkHandlers returns an error if one of the names is unknown.
 func checkHandlers(ctx context.Context, api *client.Client, names []string) error {
 	for _, name := range names {
@@ -144,6 +115,8 @@ func (cmd *ReplayCommand) runFailedMessage(ctx context.Context, c *cli.IO) error
 		}
 		return cli.ExitError(cli.ExitConflict)
 	}
+	HintLate(c, countLate(replayed.Deliveries))
+	hintOrder(ctx, c, api, handlersOf(replayed.Deliveries))
 	var failure error
 	if !cmd.DryRun {
 		// A delivery whose scheduled retry has just started isn't retried, so --wait reports that attempt.

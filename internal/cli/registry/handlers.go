@@ -350,6 +350,7 @@ func (cmd *handlerCommand) retryFailed(ctx context.Context, c *cli.IO, flag retr
 		return err
 	}
 	fmt.Fprintf(c.Err, "Job %s retries its failed and parked deliveries: inboxd jobs get %[1]s\n", job.ID)
+	messages.HintLate(c, job.Late)
 	return flag.AwaitJob(ctx, c, job, messages.JobReader(ctx, api, job.ID))
 }
 

@@ -257,12 +257,6 @@ var choicesOf = map[reflect.Type][]string{
 		func(s inbox.Status) bool { return s == inbox.Duplicate || s == inbox.Unrouted })),
 	reflect.TypeFor[client.JobFilterStatus](): {"FAILED", "MANUAL_REQUIRED", "DONE", "DISCARDED", "UNROUTED", "DUPLICATE"},
 	reflect.TypeFor[client.JobStatus]():       {"running", "done", "cancelled", "failed"},
-	reflect.TypeFor[inbox.Class]():            cli.Strings(errorClasses),
-	reflect.TypeFor[filters.LastClass]():      append(cli.Strings(errorClasses), string(inbox.ClassUnknown)),
-}
-
-var errorClasses = []inbox.Class{
-	inbox.ClassStatus, inbox.ClassTimeout, inbox.ClassConnection, inbox.ClassTLS, inbox.ClassRefused, inbox.ClassRedirect,
-	inbox.ClassRequest, inbox.ClassToken, inbox.ClassLate, inbox.ClassFunction, inbox.ClassResult, inbox.ClassUnroutable,
-	inbox.ClassLeaseExpired,
+	reflect.TypeFor[inbox.Class]():            cli.Strings(filters.Classes),
+	reflect.TypeFor[filters.LastClass]():      append(cli.Strings(filters.Classes), string(inbox.ClassUnknown)),
 }
