@@ -79,10 +79,11 @@ func TestLateDeliveriesAreNeverSentInSilence(t *testing.T) {
 		}
 	})
 	i.Expect(t, 0, "connect stripe --to "+app.URL+" --secret-file "+rig.TempFile(t, storySecret))
-	i.Expect(t, 0, "handlers create books --source stripe --late hold --permanent-status 422 --backoff-base 1h --to "+app.URL)
+	i.Expect(t, 0, "handlers create books --source stripe --late hold --permanent-status 422 --backoff-base 1h "+
+		"--to "+app.URL)
 	i.Expect(t, 0, "handlers pause stripe")
 	postRefund(t, i, "a", 20)
-	rig.Eventually(t, "the newer event is accepted", func() bool { return w.Count(t, `SELECT count(*) FROM outcome`) == 1 })
+	rig.Eventually(t, "the first event is done", func() bool { return w.Count(t, `SELECT count(*) FROM outcome`) == 1 })
 	postRefund(t, i, "a", 10)
 	postRefund(t, i, "rejected", 10)
 	postRefund(t, i, "moved", 10)
