@@ -22,9 +22,11 @@ const (
 	// withHandlers lists the handlers that have suspects, without reading all rows.
 	withHandlers = `
 WITH RECURSIVE h (handler) AS (
-    SELECT min(handler_id) FROM order_break
+    (SELECT handler_id FROM order_break ORDER BY handler_id LIMIT 1)
     UNION ALL
-    SELECT (SELECT min(handler_id) FROM order_break WHERE handler_id > h.handler) FROM h WHERE h.handler IS NOT NULL
+    SELECT next.* FROM h CROSS JOIN LATERAL (
+        SELECT handler_id FROM order_break WHERE handler_id > h.handler ORDER BY handler_id LIMIT 1
+    ) AS next
 )`
 
 	// readNext has the suspects that have waited longest for an examination. The handlers take turns, so that a large
