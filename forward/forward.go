@@ -39,8 +39,8 @@ type Config struct {
 	RootCAs *x509.CertPool // trusted CAs for handlers' certificates; nil means the system's CAs
 	Version string         // inboxd's version, sent as User-Agent: inboxd/{Version}; default "dev"
 
-	// Clock returns the time for the webhook-timestamp header and for interpreting times in handlers' responses. Nil means
-	// time.Now.
+	// Clock returns the time for the webhook-timestamp header, for interpreting times in handlers' responses, and for the
+	// age of connections. Nil means time.Now.
 	Clock func() time.Time
 
 	// NetHTTP selects net/http instead of internal/lib/http1 for handlers without TLS. Handlers with TLS always

@@ -40,8 +40,8 @@ const (
 type httpTarget struct {
 	cfg       Config
 	userAgent string
-	plain     transport       // shared by all handlers without TLS
-	transport *http.Transport // for requests to token endpoints
+	plain     transport // shared by all handlers without TLS
+	transport transport // for requests to token endpoints
 
 	mu       sync.RWMutex
 	prepared map[int64]*prepared // by handler id; guarded by mu
@@ -51,13 +51,19 @@ func newHTTPTarget(cfg Config) *httpTarget {
 	t := &httpTarget{cfg: cfg, userAgent: "inboxd/" + cfg.Version, prepared: make(map[int64]*prepared)}
 	t.transport = t.newTransport(&tls.Config{})
 	if t.plain = t.transport; !cfg.NetHTTP {
-		t.plain = &http1.Transport{Dial: cfg.Dial, MaxHeader: headerLimit, MaxIdle: maxIdle, IdleTime: idleTimeout}
+		t.plain = newRenewed(cfg.Clock, func() transport {
+			return &http1.Transport{Dial: cfg.Dial, MaxHeader: headerLimit, MaxIdle: maxIdle, IdleTime: idleTimeout}
+		})
 	}
 	return t
 }
 
 // newTransport returns a transport with the common settings, and with the CAs and client certificates of own.
-func (t *httpTarget) newTransport(own *tls.Config) *http.Transport {
+func (t *httpTarget) newTransport(own *tls.Config) transport {
+	return newRenewed(t.cfg.Clock, func() transport { return t.newNetHTTP(own) })
+}
+
+func (t *httpTarget) newNetHTTP(own *tls.Config) *http.Transport {
 	roots := own.RootCAs
 	if roots == nil {
 		roots = t.cfg.RootCAs

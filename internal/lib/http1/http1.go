@@ -46,6 +46,7 @@ type Transport struct {
 	mu      sync.Mutex
 	idle    map[string][]*conn // by address, the latest last; no list is empty
 	sweeper *time.Timer        // set while there are idle connections
+	closing bool               // CloseIdleConnections was called after the latest request began
 }
 
 // RoundTrip sends a request, whose length must be known, and returns the response when its headers have arrived. The
@@ -87,8 +88,14 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// CloseIdleConnections closes the connections that are not in use.
-func (t *Transport) CloseIdleConnections() { t.closeIdle(0) }
+// CloseIdleConnections closes the connections that are not in use. Like net/http, it closes the others when their
+// exchanges end, unless another request begins first.
+func (t *Transport) CloseIdleConnections() {
+	t.mu.Lock()
+	t.closing = true
+	t.mu.Unlock()
+	t.closeIdle(0)
+}
 
 // closeIdle closes the connections that have been idle for the duration unused, and schedules the next sweep.
 func (t *Transport) closeIdle(unused time.Duration) {
@@ -121,6 +128,7 @@ func (t *Transport) closeIdle(unused time.Duration) {
 func (t *Transport) take(address string) *conn {
 	for {
 		t.mu.Lock()
+		t.closing = false
 		list := t.idle[address]
 		if len(list) == 0 {
 			t.mu.Unlock()
@@ -144,7 +152,7 @@ func (t *Transport) put(c *conn) {
 	c.since = time.Now()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if len(t.idle[c.address]) >= t.MaxIdle {
+	if t.closing || len(t.idle[c.address]) >= t.MaxIdle {
 		_ = c.Close()
 		return
 	}

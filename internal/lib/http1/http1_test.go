@@ -253,5 +253,15 @@ func TestIdle(t *testing.T) {
 		wantOpen("after another request", 1)
 		time.Sleep(transport.IdleTime)
 		wantOpen("after another IdleTime", 0)
+
+		answer = make(chan struct{})
+		go send()
+		synctest.Wait()
+		transport.CloseIdleConnections()
+		wantOpen("during a request that outlasts CloseIdleConnections", 1)
+		close(answer)
+		wantOpen("after its answer", 0)
+		send()
+		wantOpen("after the next request", 1)
 	})
 }
