@@ -30,8 +30,7 @@ func (t *httpTarget) judge(
 	}
 	r.ResponseStatus = resp.StatusCode
 	newToken := p.auth.tokens.answered(token, resp.StatusCode)
-	resultHeader := resp.Header.Get("Inbox-Result")
-	done := resultHeader == "done" || resultHeader == "" && resp.StatusCode/100 == 2 && wrong == nil
+	done := accepts(resp) && wrong == nil
 	keep := maxStoredAnswer + maskMargin
 	if done && r.Message != pingMessage && !h.KeepAnswers {
 		keep = 0
@@ -45,7 +44,7 @@ func (t *httpTarget) judge(
 	if wrong != nil {
 		judgeWrongAnswer(h, wrong, mask, r)
 	} else {
-		judgeFailure(h, resultHeader, resp, now, r)
+		judgeFailure(h, resp, now, r)
 	}
 	if to := redirectTarget(resp); to != "" {
 		r.Error = inbox.ErrorText(r.Error + "; its Location is " + string(mask([]byte(to))) + httpsAdvice(h, to))
@@ -64,10 +63,16 @@ func (t *httpTarget) judge(
 	}
 }
 
-// judgeFailure fills in r for a response that is not a success. resultHeader is the value of its inbox-result header.
-func judgeFailure(h *inbox.Handler, resultHeader string, resp *http.Response, now time.Time, r *inbox.Result) {
+// accepts reports whether a response's status and headers are those of a success.
+func accepts(resp *http.Response) bool {
+	resultHeader := resp.Header.Get("Inbox-Result")
+	return resultHeader == "done" || resultHeader == "" && resp.StatusCode/100 == 2
+}
+
+// judgeFailure fills in r for a response that is not a success.
+func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox.Result) {
 	r.Class, r.Error = inbox.ClassStatus, "answered "+strconv.Itoa(resp.StatusCode)
-	switch resultHeader {
+	switch resultHeader := resp.Header.Get("Inbox-Result"); resultHeader {
 	case "":
 	case "permanent":
 		r.Verdict = inbox.VerdictPermanent

@@ -32,6 +32,11 @@ const (
 // checkedAttempt sends a message of a source that has this rule for the answer.
 func checkedAttempt(t *testing.T, cfg Config, h *inbox.Handler, rule string) inbox.Result {
 	t.Helper()
+	return checkedAttemptWith(t, cfg, h, rule, "{}")
+}
+
+func checkedAttemptWith(t *testing.T, cfg Config, h *inbox.Handler, rule, body string) inbox.Result {
+	t.Helper()
 	catalog, err := providers.Embedded()
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +47,7 @@ func checkedAttempt(t *testing.T, cfg Config, h *inbox.Handler, rule string) inb
 	}}}
 	cfg.AsProvider = &asprovider.Builder{Sheets: catalog, Snapshot: func() *inbox.Snapshot { return snapshot }}
 	h.AsProvider, h.CheckAnswer = true, true
-	c, m := testMessage("{}")
+	c, m := testMessage(body)
 	return newForwarder(t, cfg).Forward(t.Context(), h, "shop", c, m)
 }
 

@@ -24,6 +24,7 @@ const (
 	bodyTimeout     = time.Second      // time to read a response's body after its headers have arrived
 	headerLimit     = 64 << 10         // maximum size of a response's headers, in bytes
 	tlsTimeout      = 10 * time.Second // time limit of a TLS handshake
+	writeSize       = 16 << 10         // bytes of a request that are written at once, which is enough for most messages
 
 	// idleTimeout is shorter than the 5 s after which Node and uvicorn close an idle connection. A request that is sent
 	// at that moment fails, and a POST can't be resent safely because the server may have read it.
@@ -82,8 +83,8 @@ func (t *httpTarget) newNetHTTP(own *tls.Config) *http.Transport {
 		MaxIdleConnsPerHost:    maxIdle,
 		IdleConnTimeout:        idleTimeout,
 		MaxResponseHeaderBytes: headerLimit,
-		WriteBufferSize:        16 << 10, // most messages fit into one write
-		ForceAttemptHTTP2:      true,     // a custom DialContext would otherwise disable HTTP/2
+		WriteBufferSize:        writeSize,
+		ForceAttemptHTTP2:      true, // a custom DialContext would otherwise disable HTTP/2
 		HTTP2: &http.HTTP2Config{
 			// A timeout cancels the request but keeps its HTTP/2 connection in the pool. Without pings, all later requests
 			// would go to that connection even if it is dead.
@@ -111,7 +112,8 @@ func (t *httpTarget) check(h *inbox.Handler) error { return newPrepared(h).err }
 // It doesn't follow redirects, and never resends a request that the handler may have received. The result follows
 // these rules:
 //   - The response's inbox-result header (done, retry or permanent) overrides the status.
-//   - A 2xx is VerdictDone as soon as its headers arrive, even if reading the body fails.
+//   - A 2xx is VerdictDone, even if reading its body fails. If it comes early, the attempt lasts while the handler
+//     reads the request's body. A body that can't be finished is logged, and changes the verdict only if ctx has ended.
 //   - With h.CheckAnswer, a 200 whose body asks the message's provider for a resend counts as a 500.
 //   - A status in h.PermanentStatuses is VerdictPermanent.
 //   - A 410 sets Gone: the handler wants no more messages (Standard Webhooks, "Delivery success and failure").
@@ -194,6 +196,7 @@ func (t *httpTarget) exchange(
 	}
 	p.auth.apply(req.Header, authorization)
 	setBody(req, out.Body)
+	upload := watchUpload(req, out.Body, &x.hooks)
 
 	resp, err := p.transport.RoundTrip(req)
 	if err != nil {
@@ -201,6 +204,13 @@ func (t *httpTarget) exchange(
 		return
 	}
 	defer resp.Body.Close()
+	if accepts(resp) {
+		upload.await(limited, h.Timeout-time.Since(started))
+		if ctx.Err() != nil && !upload.complete() { // the handler may still be reading, and would lose the message
+			r.Class, r.Error = inbox.ClassConnection, "stopped while sending the body; the handler had already answered"
+			return
+		}
+	}
 	shortenTimeout := func() { timer.Reset(min(bodyTimeout, h.Timeout-time.Since(started))) }
 	wrong, err := checkAnswer(rules, out, resp, shortenTimeout)
 	if err != nil {
@@ -210,6 +220,9 @@ func (t *httpTarget) exchange(
 	shortenTimeout()
 	t.judge(h, p, token, out.Signatures, resp, wrong, r)
 	explainUnsigned(r, out)
+	if r.Verdict == inbox.VerdictDone && !upload.complete() {
+		p.cutOff.report(&t.cfg.Logger, h, r.DeliveryID)
+	}
 }
 
 // setBody sets the request's body. It uses a reader type that net/http recognizes as in-memory. For other types

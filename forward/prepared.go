@@ -36,6 +36,8 @@ type prepared struct {
 	ownsTransport bool      // no other handler shares the transport
 	signers       []*signer
 	err           error // set if the handler's settings are unusable
+
+	cutOff cutOffLog
 }
 
 var errURL = errors.New("the handler's URL must be an http or https URL with a host")

@@ -1,5 +1,5 @@
-// An app that answers first and reads afterwards. It prints its port, and then the length of each body that has arrived
-// completely, or "cut off". The path says how it behaves.
+// An app that answers first and reads afterwards. It prints its port, and then the length of each body that has ended,
+// or "cut off". The path says how it behaves.
 import http from 'node:http'
 import http2 from 'node:http2'
 import https from 'node:https'
@@ -11,10 +11,10 @@ function serve(req, res) {
   let length = 0
   const read = () => {
     const cutOff = () => console.log('cut off')
-    const connection = req.stream ?? req.socket
-    connection.once('close', cutOff)
+    const socket = req.stream ? null : req.socket // with HTTP/2, a body that is cut off ends too
+    socket?.once('close', cutOff)
     req.on('data', part => (length += part.length)).on('end', () => {
-      connection.off('close', cutOff)
+      socket?.off('close', cutOff)
       console.log(length)
     })
   }

@@ -35,8 +35,8 @@ var (
 )
 
 // Transport is an http.RoundTripper for http URLs. It supports TLS and proxies only through Dial. It calls httptrace's
-// GotConn and GotFirstResponseByte. It never sends a request twice: before it reuses an idle connection, it checks
-// that the server hasn't closed it. A Transport is safe for concurrent use, but a response body is not.
+// GotConn, WroteRequest and GotFirstResponseByte. It never sends a request twice: before it reuses an idle connection,
+// it checks that the server hasn't closed it. A Transport is safe for concurrent use, but a response body is not.
 type Transport struct {
 	Dial      func(ctx context.Context, network, address string) (net.Conn, error)
 	MaxHeader int           // the size limit of a response's headers, in bytes
@@ -50,7 +50,8 @@ type Transport struct {
 }
 
 // RoundTrip sends a request, whose length must be known, and returns the response when its headers have arrived. The
-// end of the request's context aborts the exchange, even while the body is being read.
+// end of the request's context aborts the exchange, even while the body is being read. If the response comes early, the
+// request is written on until the response's body is closed or has been read to its end.
 func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx := r.Context()
 	if err := ctx.Err(); err != nil {
@@ -80,6 +81,8 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	case err != nil:
 		c.release(false)
 		return nil, err
+	case c.writing(): // the server may never read the rest, so the connection isn't reused
+		response.Body = &body{Reader: response.Body, conn: c}
 	case response.Body == http.NoBody:
 		c.release(!response.Close)
 	default:
@@ -198,14 +201,20 @@ func (c *conn) exchange(r *http.Request, trace *httptrace.ClientTrace) (*http.Re
 		written := make(chan struct{})
 		c.written = written
 		go func() {
-			if c.write(r) != nil {
+			err := c.write(r)
+			if err == nil {
+				close(written)
+			} else if _, broken := errors.AsType[*net.OpError](err); !broken {
+				// A broken connection ends the read by itself, and may still have an answer that closing would discard.
 				_ = c.Close()
-				return
 			}
-			close(written)
+			wrote(trace, err)
 		}()
-	} else if err := c.write(r); err != nil {
-		return nil, err
+	} else {
+		err := c.write(r)
+		if wrote(trace, err); err != nil {
+			return nil, err
+		}
 	}
 	if _, err := c.in.Peek(1); err != nil {
 		return nil, err
@@ -224,6 +233,12 @@ func (c *conn) exchange(r *http.Request, trace *httptrace.ClientTrace) (*http.Re
 			response.Close = response.Close || response.StatusCode == http.StatusSwitchingProtocols
 			return response, nil
 		}
+	}
+}
+
+func wrote(trace *httptrace.ClientTrace, err error) {
+	if trace != nil && trace.WroteRequest != nil {
+		trace.WroteRequest(httptrace.WroteRequestInfo{Err: err})
 	}
 }
 
@@ -251,22 +266,25 @@ func (c *conn) write(r *http.Request) error {
 	if r.Body != nil {
 		defer r.Body.Close()
 		if n, err := io.Copy(c.out, r.Body); err != nil || n != r.ContentLength {
-			return errRequest
+			return cmp.Or(err, errRequest)
 		}
 	}
 	return c.out.Flush()
 }
 
-// release ends an exchange. It keeps the connection if keep is set, the request was written completely, the context is
-// still active, and no data is left over.
-func (c *conn) release(keep bool) {
-	if c.written != nil {
-		select {
-		case <-c.written:
-		default:
-			keep = false
-		}
+// writing reports whether a concurrent write is still running, or has failed.
+func (c *conn) writing() bool {
+	select {
+	case <-c.written:
+		return false
+	default:
+		return c.written != nil
 	}
+}
+
+// release ends an exchange. It keeps the connection if keep is set, the context is still active, and no data is left
+// over.
+func (c *conn) release(keep bool) {
 	if c.unwatch() && keep && c.socket != nil && c.in.Buffered() == 0 {
 		c.transport.put(c)
 		return

@@ -178,6 +178,33 @@ func TestEarlyAnswer(t *testing.T) {
 	}
 }
 
+// The failure of the write must not hide the answer that has arrived before it.
+func TestEarlyAnswerAndReset(t *testing.T) {
+	t.Parallel()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	go func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			_, _ = http.ReadRequest(bufio.NewReader(conn))
+			_, _ = io.WriteString(conn, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")
+			_ = conn.Close() // with unread data, so it resets the connection
+		}
+	}()
+	transport, body := newTransport(t), strings.Repeat("x", 16<<20)
+	for range 300 {
+		if status, _, err := post(t.Context(), t, transport, "http://"+listener.Addr().String(), body); status != 200 {
+			t.Fatalf("status %d, %v, want 200", status, err)
+		}
+	}
+}
+
 // The end of the context aborts an exchange at any stage.
 func TestStopped(t *testing.T) {
 	t.Parallel()
