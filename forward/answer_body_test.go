@@ -120,6 +120,36 @@ func TestCheckAnswer(t *testing.T) {
 	}
 }
 
+// A ping must not say that all is well if the app's answer fails each of SF Express's scans.
+func TestPingIsJudgedAsAScan(t *testing.T) {
+	t.Parallel()
+	catalog, err := providers.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for variant, success := range map[string]string{
+		"url-token": `{"return_code":"0000"}`, "by-waybill": `{"return_code":"0000"}`, "url-token-xml": "<Head>OK</Head>",
+	} {
+		snapshot := &inbox.Snapshot{Sources: []*inbox.Source{{
+			ID: 1, Name: "sf", Provider: "sf-express", Variant: variant, Secrets: []inbox.Secret{"sf-4c1d"},
+		}}}
+		f := newForwarder(t, Config{AsProvider: &asprovider.Builder{
+			Sheets: catalog, Snapshot: func() *inbox.Snapshot { return snapshot }, Clock: time.Now,
+		}})
+		for _, answer := range []string{success, "ok"} {
+			app := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				_, _ = io.WriteString(w, answer)
+			}))
+			t.Cleanup(app.Close)
+			h := handlerAt(app.URL)
+			h.AsProvider, h.CheckAnswer, h.Sources = true, true, []string{"sf"}
+			if r := f.Ping(t.Context(), h); r.ResponseStatus != 200 || (r.Verdict == inbox.VerdictDone) != (answer == success) {
+				t.Errorf("%s: after the answer %s, the ping is %s", variant, answer, show(r))
+			}
+		}
+	}
+}
+
 // An app may send its headers first, and the body when its work is done. It may also answer first, and then work.
 func TestCheckSlowAnswer(t *testing.T) {
 	t.Parallel()

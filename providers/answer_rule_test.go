@@ -14,7 +14,7 @@ import (
 const (
 	sfRoutes     = `{"Body":{"WaybillRoute":[{"id":"1","mailno":"SF1"}]}}`
 	sfOrderState = `{"orderState":[{"orderNo":"1001"}]}`
-	sfFailure    = "the return_code 1000 or the Head ERR"
+	sfFailure    = "the return_code 1000, the Head ERR or success set to false"
 	gbk          = "\xb3\xc9\xb9\xa6\xd5\x5c" // its last byte is a backslash in ASCII
 )
 
@@ -39,9 +39,9 @@ func TestAnswerRules(t *testing.T) {
 		failures  map[string]string // with what the error says of each
 	}{
 		"alipay": {
-			provider: "alipay", successes: []string{"success", "\r\n\r\nsuccess\r\n", "SUCCESS"},
+			provider: "alipay", successes: []string{"success", "\r\n\r\nsuccess\r\n", "SUCCESS", `"success"`},
 			failures: map[string]string{
-				"fail": "the text fail", "": "an empty body", `"success"`: `the text "success"`,
+				"fail": "the text fail", "": "an empty body", `"fail"`: `the text "fail"`,
 				"unsuccessful": "the text unsuccessful", "fail: Ann Lee": "13 bytes that begin with fail",
 				"ann@example.com": "15 bytes of other text", "13800138000": "11 bytes of other text",
 			},
@@ -70,12 +70,22 @@ func TestAnswerRules(t *testing.T) {
 			provider: "sf-express", variant: "by-waybill", request: sfRoutes,
 			successes: []string{
 				`{"return_code":"0000"}`, `{"Return_Code": "0000"}null`, `{"return_msg":"` + gbk + `","return_code":"0000"}`,
+				`{"return_code":"0000","success":false}`, `{"success":false,"msg":"` + gbk + `","return_code":"0000"}`,
 			},
-			failures: map[string]string{`{"return_code":"2000"}`: "JSON whose return_code is 2000", "OK": "the text OK"},
+			failures: map[string]string{
+				`{"return_code":"2000"}`: "JSON whose return_code is 2000", "OK": "the text OK",
+				`{"success":"true"}`: "18 bytes of other JSON",
+			},
 		},
 		"SF's order state": {
-			provider: "sf-express", variant: "by-waybill", request: sfOrderState, successes: []string{"", `{"code":"0"}`},
+			provider: "sf-express", variant: "by-waybill", request: sfOrderState,
+			successes: []string{
+				"", `{"code":"0"}`, `{"success":"true","code":"0","msg":""}`, `{"success":true,"old":{"success":false}}`,
+				`{"old":{"success":false}}`,
+			},
 			failures: map[string]string{
+				`{"success":"false","msg":"busy"}`: sfFailure, `{"success":false,"return_code":"500"}`: sfFailure,
+				`{"msg":"` + gbk + `","Success":false}`: sfFailure, `{"success":true,"return_code":"1000"}`: sfFailure,
 				`{"return_code":"1000"}`: sfFailure, `{"return_code":1000}null`: sfFailure, "<Head>ERR</Head>": sfFailure,
 			},
 		},
@@ -86,7 +96,9 @@ func TestAnswerRules(t *testing.T) {
 		},
 		"SF with a digest": {
 			provider: "sf-express", variant: "msg-digest", successes: []string{"", "fail", `{"return_code":"200"}`},
-			failures: map[string]string{`{"return_code":1000}`: sfFailure, "<R><Head>ERR</Head></R>": sfFailure},
+			failures: map[string]string{
+				`{"return_code":1000}`: sfFailure, "<R><Head>ERR</Head></R>": sfFailure, `{"success":"false"}`: sfFailure,
+			},
 		},
 		"worldpay": {
 			provider: "worldpay", variant: "wpg", successes: []string{"[OK]", `"[OK]"`, "<p>\n[OK]\n</p>"},

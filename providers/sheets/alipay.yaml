@@ -91,8 +91,9 @@ lookup_keys: ["{form:out_trade_no}", "{form:trade_no}"]
 answer:
   content_type: text/plain
   body: success # exactly these seven bytes
-  # Alipay's JSP sample has line breaks around the word, and Jeepay answers SUCCESS.
-  accepted: [{value: "{trim:body}", matches: "(?i)success"}]
+  # Alipay's JSP sample has line breaks around the word, and Jeepay answers SUCCESS. Django REST framework and
+  # FastAPI write a returned string as JSON, with quotes.
+  accepted: [{value: "{trim:body}", matches: '(?i)success|"success"'}]
   accepted_text: the text success
 
 sample:

@@ -14,7 +14,8 @@ facts:
       waybill and has an event time.
     - >-
       Pushes without routes, such as order states, aren't ordered. Each is one message of the type RoutePushService,
-      and any 200 of your app accepts it unless it has the return_code 1000 or the Head ERR.
+      and any 200 of your app accepts it unless it has the return_code 1000, the Head ERR or success set to false.
+      inboxd answers such a push with return_code, and it is unconfirmed that SF accepts that.
     - >-
       Detail: Third parties have seen a msgDigest, but no known documentation describes it.
     - >-
@@ -53,7 +54,7 @@ variants:
       content_type: application/xml
       body: <Response service="RoutePushService"><Head>OK</Head></Response>
       accepted: [{value: "{trim:body}", matches: '(?is).*<Head>\s*(<!\[CDATA\[)?OK\b.*'}]
-      accepted_for: [{value: "{trim:body}", matches: "(?s).*WaybillRoute.*"}]
+      accepted_for: [{value: "{trim:body}", matches: '(?s).*WaybillRoute.*|\{"type":"inboxd\.ping"\}'}]
       accepted_text: XML whose Head is OK
       failed: [{value: "{trim:body}", matches: '(?is).*<Head>\s*(<!\[CDATA\[)?ERR\b.*'}]
       failed_text: XML whose Head is ERR
@@ -79,9 +80,22 @@ variants:
     # The form of a success is unconfirmed, so only a stated failure counts.
     answer:
       failed:
-        - value: ['{{"return_code":"{json:return_code}"', "{trim:body}"]
-          matches: '(?is)(\{(.*\}\s*\{?)?[^{]*"return_code"\s*:\s*"?1000|.*<Head>\s*(<!\[CDATA\[)?ERR)\b.*'
-      failed_text: the return_code 1000 or the Head ERR
+        - value:
+            - text: failure
+              when:
+                - value: ['{{"return_code":"{json:return_code}"', "{trim:body}"]
+                  matches: '(?is)(\{(.*\}\s*\{?)?[^{]*"return_code"\s*:\s*"?1000|.*<Head>\s*(<!\[CDATA\[)?ERR)\b.*'
+            - text: success
+              when:
+                - value: ['{{"return_code":"{json:return_code}"', "{trim:body}"]
+                  matches: '(?is)\{(.*\})?[^{]*"return_code"\s*:\s*"?0000\b.*'
+            # Apps answer an order's state with success instead of return_code.
+            - text: failure
+              when:
+                - value: ['{{"success":"{json:success}"', "{trim:body}"]
+                  matches: '(?is)\{(.*\}\s*\{?)?[^{]*"success"\s*:\s*"?false\b.*'
+          equals: failure
+      failed_text: the return_code 1000, the Head ERR or success set to false
     sample:
       content_type: application/x-www-form-urlencoded
       payload: |-
@@ -110,13 +124,31 @@ answer:
   accepted:
     - value: ['{{"return_code":"{json:return_code}"', "{trim:body}"]
       matches: '(?is)\{(.*\})?[^{]*"return_code"\s*:\s*"?0000\b.*'
-  # The answer to a push without routes is unconfirmed.
-  accepted_for: [{value: ["{json:Body.WaybillRoute[0].mailno}", "{json:Body.WaybillRoute.mailno}"], present: true}]
+  # The answer to a push without routes is unconfirmed. A ping stands for a scan.
+  accepted_for:
+    - value:
+        - "{json:Body.WaybillRoute[0].mailno}"
+        - "{json:Body.WaybillRoute.mailno}"
+        - {text: ping, when: [{value: "{json:type}", equals: inboxd.ping}]}
+      present: true
   accepted_text: JSON whose return_code is 0000
   failed:
-    - value: ['{{"return_code":"{json:return_code}"', "{trim:body}"]
-      matches: '(?is)(\{(.*\}\s*\{?)?[^{]*"return_code"\s*:\s*"?1000|.*<Head>\s*(<!\[CDATA\[)?ERR)\b.*'
-  failed_text: the return_code 1000 or the Head ERR
+    - value:
+        - text: failure
+          when:
+            - value: ['{{"return_code":"{json:return_code}"', "{trim:body}"]
+              matches: '(?is)(\{(.*\}\s*\{?)?[^{]*"return_code"\s*:\s*"?1000|.*<Head>\s*(<!\[CDATA\[)?ERR)\b.*'
+        - text: success
+          when:
+            - value: ['{{"return_code":"{json:return_code}"', "{trim:body}"]
+              matches: '(?is)\{(.*\})?[^{]*"return_code"\s*:\s*"?0000\b.*'
+        # Apps answer an order's state with success instead of return_code.
+        - text: failure
+          when:
+            - value: ['{{"success":"{json:success}"', "{trim:body}"]
+              matches: '(?is)\{(.*\}\s*\{?)?[^{]*"success"\s*:\s*"?false\b.*'
+      equals: failure
+  failed_text: the return_code 1000, the Head ERR or success set to false
 
 sample:
   message_type: RoutePushService
