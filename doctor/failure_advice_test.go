@@ -26,7 +26,8 @@ func findingsAfter(t *testing.T, timeout time.Duration, failure string) (found [
 		"breaker_open":      {stats: inbox.HandlerStats{OpenBreaker: &inbox.OpenBreaker{Reason: failure}}},
 	} {
 		state.stats.HandlerID = 1
-		judge := Judge{Handlers: []*inbox.Handler{{ID: 1, Name: "app", Timeout: timeout}}, Vitals: &inbox.Vitals{
+		h := &inbox.Handler{ID: 1, Name: "app", Timeout: timeout, CheckAnswer: true}
+		judge := Judge{Handlers: []*inbox.Handler{h}, Vitals: &inbox.Vitals{
 			Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{state.stats}},
 			Activity: map[int64]inbox.Activity{1: state.activity},
 			Failures: []inbox.LatestFailure{

@@ -19,6 +19,7 @@ const retryLate = 5 * time.Minute
 type handlerVitals struct {
 	health.HandlerFacts
 	failed, parked inbox.LatestFailure
+	errors         tally.Errors
 	blocked        int64       // ordering keys that a parked delivery blocks
 	limit          tally.Limit // zero unless a limit applies
 }
@@ -60,6 +61,7 @@ func (index handlerIndex) of(h *inbox.Handler) (m handlerVitals) {
 	m.Activity, m.blocked = index.vitals.Activity[h.ID], index.blocked[h.Name]
 	m.OldestWaiting, m.Skipped, m.Progress = counts.OldestWaiting[h.ID], counts.Skipped[h.ID], counts.Progress[h.ID]
 	m.Types, m.OrderBreaks = counts.Types[h.ID], counts.OrderBreaks[h.ID]
+	m.errors = counts.Errors[h.ID]
 	if limit := counts.Limits[h.ID]; h.PassRejected && limit.Fewest < h.Concurrency { // a report may predate a change
 		m.limit = limit
 	}
@@ -118,8 +120,10 @@ func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
 		}
 		f := v.report(severityError, "deliveries_parked", fmt.Sprintf("%s parked at the handler %s: %s",
 			formatCount(parked, "delivery is", "deliveries are"), h.Name, m.parked.Error), effect)
-		f.adviseOnFailure(h, m.parked.Error)
-		f.addActions(retryAll(h.Name))
+		if !f.askAboutAnswers(h, m, m.parked.Error, m.errors.Parked) {
+			f.adviseOnFailure(h, m.parked.Error)
+			f.addActions(retryAll(h.Name))
+		}
 	}
 	v.failedExpression(h, m.Skipped)
 	v.orderBreaks(h, m.OrderBreaks)
@@ -169,6 +173,9 @@ func (v *verdict) breakerOpen(h *inbox.Handler, m *handlerVitals) {
 		fmt.Sprintf("The handler %s is failing, and its breaker has been open since %s: %s",
 			h.Name, formatTime(m.OpenBreaker.OpenedAt), m.OpenBreaker.Reason),
 		"inboxd sends only occasional trial attempts. "+m.waiting())
+	if f.askAboutAnswers(h, m, m.OpenBreaker.Reason, m.errors.Failed) {
+		return
+	}
 	if !f.adviseOnFailure(h, m.OpenBreaker.Reason) {
 		f.Effect += fixThenRetry
 	}
@@ -219,6 +226,9 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
 	f := v.report(severityWarning, "handler_behind",
 		fmt.Sprintf("The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))),
 		m.waiting()+m.latestFailure())
+	if m.failsOften() && f.askAboutAnswers(h, m, m.failed.Error, m.errors.Failed) {
+		return
+	}
 	if m.failsOften() && f.adviseOnFailure(h, m.failed.Error) {
 		f.Effect += " More requests at a time could overload the handler."
 		f.addPing(h)
@@ -306,7 +316,8 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 	if m.Types.Throttled {
 		failure = tooManyRequests
 	}
-	if !f.adviseOnFailure(h, failure) {
+	asked := f.askAboutAnswers(h, m, failure, m.errors.Failed)
+	if !asked && !f.adviseOnFailure(h, failure) {
 		f.Effect += fix
 	}
 	if v.Extent != health.NoneGetsThrough {
@@ -316,7 +327,9 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 	if advise := rulesFor(h).failing; advise != nil {
 		advise(f, h)
 	}
-	f.addPing(h).addActions(retryAll(h.Name))
+	if !asked {
+		f.addPing(h).addActions(retryAll(h.Name))
+	}
 }
 
 func (v *verdict) deliveriesFailed(h *inbox.Handler, m *handlerVitals) {
@@ -334,6 +347,9 @@ func (v *verdict) deliveriesFailed(h *inbox.Handler, m *handlerVitals) {
 		effect += " inboxd will retry the failed deliveries by " + formatTime(m.failed.Next) + "."
 	}
 	f := v.report(severityWarning, kind, problem, effect)
+	if f.askAboutAnswers(h, m, m.failed.Error, m.errors.Failed) {
+		return
+	}
 	if !f.adviseOnFailure(h, m.failed.Error) {
 		f.Effect += " You can also retry them now."
 	}

@@ -5,6 +5,8 @@ package delivery_test
 import (
 	"fmt"
 	"net/http"
+	"regexp"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -44,6 +46,9 @@ func TestCheckAnswer(t *testing.T) {
 	second := pay.send(t, i, time.Now())
 	await(1, 1)
 	i.Expect(t, 0, "messages timeline "+second, failure)
+	if f := i.Finding(t, "deliveries_parked"); strings.Contains(fmt.Sprint(f.Effect, f.Commands), "--check-answer") {
+		t.Errorf("after fail, doctor says %q and %q, want the check to stay on", f.Effect, f.Commands)
+	}
 
 	// Each source has its own rule, and a deleted source keeps it.
 	i.Expect(t, 0, "handlers change books --source pay --source shop")
@@ -56,4 +61,38 @@ func TestCheckAnswer(t *testing.T) {
 	answer.Store("success")
 	i.Expect(t, 0, "deliveries retry --handler books --last-response-status 200")
 	await(4, 0)
+}
+
+// An app does its work, but answers otherwise than its provider asks. doctor's advice ends that without a repeat.
+func TestWayOutOfCheckAnswer(t *testing.T) {
+	t.Parallel()
+	w, i := startWithPublicURL(t)
+	pay := registerMock(t, i, "pay", "alipay", "", nil)
+	var calls atomic.Int64
+	app := rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) {
+		calls.Add(1)
+		fmt.Fprint(w, "ok")
+	})
+	i.Expect(t, 0, "handlers create books --source pay --as-provider --check-answer --max-retry-count 0 --to "+app.URL)
+	pay.send(t, i, time.Now())
+
+	f := i.FindingWith(t, "deliveries_parked", "the text ok")
+	for _, command := range f.Commands {
+		i.Shell(t, command)
+	}
+	_, ifDone, _ := strings.Cut(f.Effect, "If it has done its work")
+	commands := regexp.MustCompile("`(.+?)`").FindAllStringSubmatch(ifDone, -1)
+	if len(commands) != 2 {
+		t.Fatalf("doctor says %q, want two commands for an app that has done its work", f.Effect)
+	}
+	for _, command := range commands {
+		i.Shell(t, command[1])
+	}
+	pay.send(t, i, time.Now())
+	rig.Eventually(t, "both deliveries are done", func() bool {
+		return w.Count(t, `SELECT count(*) FROM outcome WHERE result = 'DONE'`) == 2
+	})
+	if n := calls.Load(); n != 2 {
+		t.Errorf("the app got %d requests for 2 events", n)
+	}
 }

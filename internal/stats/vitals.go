@@ -124,7 +124,7 @@ func (db *DB) measureBacklogs(
 	if err != nil {
 		return err
 	}
-	v.Failures = latestFailures(failures)
+	v.Failures, v.Counts.Errors = latestFailures(failures), sampledErrors(failures)
 	v.Counts.Dropped, err = db.droppedParameters(ctx, failures)
 	return err
 }

@@ -3,6 +3,7 @@ package stats_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -136,5 +137,27 @@ SELECT id, handler, $1, now(), now() + hours * interval '1 h', 'FAILED', 2
 FROM (VALUES (1, $2::bigint, 1), (2, $3, 1), (3, $3, -1)) AS d (id, handler, hours)`, f.SourceID, later, due)
 	if got, err := f.DueHandlers(t.Context()); err != nil || len(got) != 1 || got[0] != due {
 		t.Errorf("DueHandlers = %v, %v; want [%d]", got, err, due)
+	}
+}
+
+// doctor quotes one failure, but its advice on check_answer depends on the others too.
+func TestSampledErrors(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.MustInsert(t, f.NewMessage("a"), f.NewMessage("b"), f.NewMessage("c"), f.NewMessage("d"), f.NewMessage("e"),
+		f.NewMessage("f"))
+	claims := f.MustClaim(t, 6)
+	answered := func(r inbox.Result, text string) inbox.Result {
+		r.ResponseStatus, r.Error = 200, text
+		return r
+	}
+	f.MustRecord(t, answered(storetest.Failed(claims[0]), "ok"), answered(storetest.Failed(claims[1]), "ok"),
+		answered(storetest.Failed(claims[2]), "fail"), storetest.Failed(claims[3]),
+		answered(storetest.Permanent(claims[4]), "no"), answered(storetest.Permanent(claims[5]), "yes"))
+	got := f.vitals(t, nil).Counts.Errors[claims[0].Handler]
+	slices.Sort(got.Failed)
+	slices.Sort(got.Parked)
+	if !slices.Equal(got.Failed, []string{"", "fail", "ok"}) || !slices.Equal(got.Parked, []string{"no", "yes"}) {
+		t.Errorf("Errors = %q, want each error of a 200 once, and an empty one for the 500", got)
 	}
 }

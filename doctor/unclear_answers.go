@@ -1,0 +1,56 @@
+package doctor
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+var (
+	// wrongBody matches the error of a 200 that lacked the answer which its provider requires.
+	wrongBody = regexp.MustCompile(`^(?:` + tooOld + `)?answered 200 with (.+?); the provider expects (.+)`)
+	// failureWord matches the description of a body that says by itself that the app has failed.
+	failureWord = regexp.MustCompile(`(?i)\b(fail|err|false|fatal|exception|invalid|reject|retry|unsuccess)`)
+)
+
+// isUnclear reports whether a failure is a 200 whose body is neither the provider's success nor a stated failure.
+func isUnclear(failure string) bool {
+	parts := wrongBody.FindStringSubmatch(failure)
+	return parts != nil && !failureWord.MatchString(parts[1]) && !strings.HasPrefix(parts[2], "an answer without that")
+}
+
+// askAboutAnswers advises on a handler that has failed only because of its answers' bodies, and reports whether it did.
+// quoted is the failure that the finding shows, and sample has the errors of the other deliveries that it is about.
+//
+// Only the operator can know whether the app has done its work. Each case has a command that does harm in the other,
+// so neither is among the finding's steps, which people and the console run as they come.
+func (f finding) askAboutAnswers(h *inbox.Handler, m *handlerVitals, quoted string, sample []string) bool {
+	if quoted != "" {
+		sample = append(slices.Clip(sample), quoted)
+	}
+	hasOtherCause := func(failure string) bool { return !wrongBody.MatchString(failure) }
+	if slices.ContainsFunc(sample, hasOtherCause) || !slices.ContainsFunc(sample, isUnclear) {
+		return false
+	}
+	failures := "--handler " + h.Name + " --last-response-status 200"
+	f.Effect = strings.TrimSpace(f.Effect + " What does the app mean by its answer? Only the body has made these " +
+		"attempts fail, so look in the app whether it has handled the events. If it has failed, fix it and run " +
+		"`" + retryAll(h.Name).Command + "`. If it has done its work, each retry or replay repeats that work.")
+	statesFailure := func(failure string) bool { return failure != "" && !isUnclear(failure) }
+	markDone := "mark the events that it has handled with `inboxd deliveries done " + failures + "`."
+	switch {
+	case slices.ContainsFunc(slices.Concat(sample, m.errors.Failed, m.errors.Parked), statesFailure):
+		f.Effect += " The app also reports real failures with 200, so make it answer a success as the provider " +
+			"expects. Mark each event that it has handled with `inboxd deliveries done ID`."
+	case h.CheckAnswer:
+		f.Effect += " In that case, make it answer as the provider expects. Only if it never reports a failure with " +
+			"200, you can instead run `inboxd handlers change " + h.Name + " --check-answer=false`. Every 200 is then " +
+			"DONE, so an event that the app answers with 200 and fail would be lost. Finally, " + markDone
+	default:
+		f.Effect += " In that case, " + markDone
+	}
+	f.addCommand("inboxd deliveries list " + failures)
+	return true
+}
