@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -20,7 +21,7 @@ const restParameter = "inboxd.rest"
 // extra slashes, and decodes escaped letters (RFC 3986 section 6.2.2.2). If that gives a different source name, it sets
 // the URL parameters and returns true.
 func normalizeRoute(r *http.Request) bool {
-	first, rest := cutSegment(r.URL.EscapedPath())
+	first, rest := cutSegment(sentPath(r))
 	escapedName, rest := cutSegment(rest)
 	name, err := url.PathUnescape(escapedName)
 	if first != "in" || err != nil || name == "" || name == chi.URLParam(r, "source") {
@@ -34,6 +35,10 @@ func normalizeRoute(r *http.Request) bool {
 	return true
 }
 
+// sentPath returns the request's path with the sender's escapes. If the sender has left a character such as | without
+// one, EscapedPath alone would turn %2F into a slash.
+func sentPath(r *http.Request) string { return cmp.Or(r.URL.RawPath, r.URL.EscapedPath()) }
+
 // cutSegment returns the first segment of a path that isn't empty, and all that follows it.
 func cutSegment(path string) (segment, rest string) {
 	path = strings.TrimLeft(path, "/")
@@ -41,13 +46,18 @@ func cutSegment(path string) (segment, rest string) {
 	return segment, path[len(segment):]
 }
 
-// splitPath divides what follows the source's name into the path token and the further path. Both are unchecked.
+// splitPath divides what follows the source's name into the path token and the escaped further path. Both are
+// unchecked.
 func (in *ingress) splitPath(r *http.Request) (token, further string) {
 	token, further = chi.URLParam(r, "token"), chi.URLParam(r, restParameter)
-	if len(in.access.tokens) == 0 {
-		return "", token + further
+	if len(in.access.tokens) > 0 {
+		return token, further
 	}
-	return token, further
+	if token != "" && further == "" { // the router may have decoded this last segment
+		path := sentPath(r)
+		return "", path[strings.LastIndexByte(path, '/')+1:]
+	}
+	return "", token + further
 }
 
 // admitPath returns the reason for refusing a request's path, or "". If the request passes, it removes the headers
@@ -65,16 +75,18 @@ func (in *ingress) admitPath(r *http.Request) (reason string) {
 		return ""
 	case !in.source.KeepPath:
 		return tally.FurtherPath
-	case !valid || in.hasSecret(path):
+	case !valid || in.hasSecret(further):
 		return tally.InvalidPath
 	}
 	return ""
 }
 
-// hasSecret reports whether a path contains one of the source's secrets, which no message may have.
-func (in *ingress) hasSecret(path string) bool {
-	return slices.ContainsFunc(strings.Split(path, "/"), func(segment string) bool {
-		return inbox.QueryParameter{Raw: segment}.HasSecret(in.access.secrets)
+// hasSecret reports whether a valid path contains one of the source's secrets, which no message may have. A secret may
+// span segments, because base64 has slashes, and may itself contain what looks like an escape.
+func (in *ingress) hasSecret(escaped string) bool {
+	decoded, _ := url.PathUnescape(escaped)
+	return slices.ContainsFunc(append(strings.Split(decoded, "/"), decoded, escaped), func(text string) bool {
+		return inbox.QueryParameter{Raw: text}.HasSecret(in.access.secrets)
 	})
 }
 

@@ -92,6 +92,46 @@ func TestKeepPath(t *testing.T) {
 	w.wantCalls(t, "/hook/P1042?a=b")
 }
 
+func TestKeepPathWithAnyText(t *testing.T) {
+	t.Parallel()
+	w := newPathWorld(t)
+	w.Expect(t, 0, "sources create shop --provider none --keep-path")
+	w.Expect(t, 0, "handlers create shop --source shop --as-provider --to "+w.app+"/hook")
+	w.Expect(t, 0, `handlers create one --source shop --expression path=="/Pedido%2018" --to `+w.app+"/plain")
+	want := []string{"/hook/8%7C22", "/plain"}
+	for _, further := range []string{
+		"/ref-1", "/order:17", "/Pedido%2018", "/ana@shop.example-19", "/a%C3%B1o-20", "/7%7C21", "/a+b=22",
+		"/a%2Bb/bea%40shop.example/",
+	} {
+		w.post(t, further, http.StatusOK)
+		want = append(want, "/hook"+further)
+	}
+	w.post(t, "/8|22", http.StatusOK)
+	// The router decodes the first of these, and net/url the slash beside a character that needs an escape.
+	for _, further := range []string{"/a%2520b", "/%2541", "/a%2Fb|c", "/x/a%2Fb|c", "/..%20", "/a;b", "/%FF"} {
+		w.post(t, further, http.StatusNotFound)
+	}
+	slices.Sort(want)
+	w.wantCalls(t, strings.Join(want, " "))
+
+	w.Expect(t, 0, "messages list --text año-20", "«a%C3%B1o-20»")
+	w.Expect(t, 0, "messages erase --text bea@shop.example --reason request")
+	if w.Count(t, `SELECT count(*) FROM inbox_message WHERE position('bea%40'::bytea IN headers) > 0`) != 0 {
+		t.Error("an erased message has its path")
+	}
+}
+
+func TestKeepPathWithAnEscapedSecret(t *testing.T) {
+	t.Parallel()
+	w := newPathWorld(t)
+	w.Expect(t, 0, "sources create shop --provider kuaidi100 --keep-path --secret-file "+rig.TempFile(t, "Zk4+ñ9/Qw7//Lp2x==")+
+		" --secret-file "+rig.TempFile(t, "k:4 ñ"))
+	w.post(t, "/order:17", http.StatusUnauthorized) // the path has passed
+	for _, further := range []string{"/Zk4%2B%C3%B19/Qw7//Lp2x%3D%3D", "/a/1-Zk4+%c3%b19/Qw7//Lp2x==/", "/a/k:4%20%C3%B1"} {
+		w.post(t, further, http.StatusNotFound)
+	}
+}
+
 // No signature covers the path, so a signed event that comes again with another one needs an operator's approval.
 func TestKeepPathInQuarantine(t *testing.T) {
 	t.Parallel()

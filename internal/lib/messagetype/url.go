@@ -4,7 +4,8 @@ import (
 	"errors"
 	"net/url"
 	"strings"
-	"unicode"
+
+	"github.com/inboxd/inboxd/internal/lib/subpath"
 )
 
 const placeholder = "{type}"
@@ -21,15 +22,14 @@ var errType = errors.New(`the message's type can't replace {type} in the handler
 
 // FillURL replaces {type} in the URL's path. A slash stays, because apps have routes such as /webhooks/orders/paid.
 //
-// A type is often unsigned, and escaping it isn't enough: proxies decode a path before they resolve its dots or pass it
-// on. So FillURL refuses every type that a server could read as anything but further segments.
+// A type is often unsigned, so FillURL refuses every type that a server could read as anything but further segments.
 func FillURL(text, messageType string) (string, error) {
 	if !InURL(text) {
 		return text, nil
 	}
 	segments := strings.Split(messageType, "/")
 	for i, s := range segments {
-		if strings.Trim(s, ". ") == "" || strings.ContainsAny(s, `?#%;\`) || strings.ContainsFunc(s, unicode.IsControl) {
+		if !subpath.IsSegment(s) {
 			return "", errType
 		}
 		segments[i] = url.PathEscape(s)
