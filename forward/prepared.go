@@ -110,6 +110,7 @@ func newPrepared(h *inbox.Handler) *prepared {
 		p.err = errURL
 		return p
 	}
+	normalizeURL(u)
 	if user := u.User; user != nil {
 		password, _ := user.Password()
 		p.authorization = "Basic " + base64.StdEncoding.EncodeToString([]byte(user.Username()+":"+password))
