@@ -36,7 +36,8 @@ func (j *Judge) droppedParameters(v *verdict, h *inbox.Handler) {
 	}
 	for i := range v.findings {
 		if f := &v.findings[i]; slices.Contains(refusalKinds, f.Kind) {
-			f.Effect, f.Commands = f.Effect+effect, slices.Concat(commands, f.Commands)
+			// The command comes last, because the refusal may have another cause, and it may store a real credential.
+			f.Effect, f.Commands = f.Effect+effect, slices.Concat(f.Commands, commands)
 		}
 	}
 }

@@ -30,5 +30,9 @@ func TestDroppedParameters(t *testing.T) {
 		if !strings.Contains(advice, test.says) || strings.Contains(advice, test.omits) {
 			t.Errorf("%s: the finding says %q, want %q without %q", name, advice, test.says, test.omits)
 		}
+		// The parameter may be a credential, so storing it is the last thing to try.
+		if before := f.Commands[:len(f.Commands)-1]; strings.Contains(strings.Join(before, " "), "keep_query") {
+			t.Errorf("%s: the commands are %q, want keep_query last", name, f.Commands)
+		}
 	}
 }
