@@ -31,6 +31,10 @@ func (s *server) sourceEffects(ctx context.Context, before, after *inbox.Source)
 	effects := affected.BySource(ctx, s.pool(), within(ctx), before, after, s.signsWithSecret(after))
 	effects = slices.Concat(effects, connect.LostSettingsWarnings(before, after),
 		connect.LookupKeyWarnings(before, after, s.variantOf(before), s.variantOf(after)))
+	if s.cfg.Catalog != nil {
+		handlers := func() ([]*inbox.Handler, error) { return s.cfg.Store.Handlers(ctx) }
+		effects = append(effects, connect.SplitWarnings(s.cfg.Catalog, before, after, handlers, within(ctx).Handler)...)
+	}
 	// An apply changes its handlers later, so it may still give them check_answer.
 	return append(s.passOn(effects), s.uncheckedAnswers(ctx, before, after)...)
 }

@@ -92,7 +92,7 @@ func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missi
 		}
 		missing = installation.Review(handlers)
 	}
-	handlers = slices.DeleteFunc(handlers, func(h *inbox.Handler) bool { return !mayChange(ctx, h) })
+	changeable := func(h *inbox.Handler) bool { return mayChange(ctx, h) }
 	var failed error
 	has := func(source int64, glob string) bool {
 		filter := inbox.Filter{SourceID: source, MessageType: glob}
@@ -100,7 +100,7 @@ func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missi
 		failed = cmp.Or(failed, err)
 		return len(page.Items) > 0
 	}
-	missing = append(missing, connect.Review(s.cfg.Catalog, sources, handlers, has)...)
+	missing = append(missing, connect.Review(s.cfg.Catalog, sources, handlers, changeable, has)...)
 	return missing, cmp.Or(failed, s.cfg.Safeguards.MarkAccepted(ctx, missing))
 }
 

@@ -46,8 +46,8 @@ func TestConnectSaysWhoGivesTheURL(t *testing.T) {
 		{"mollie --name c", "endpoint at the provider", "--keep-path"},
 		{"mercadopago", "notification_url", "Enter this URL in your app"},
 	} {
-		out := i.Command(t, 0, strings.Fields("connect "+test.words+" --to "+app.URL)...)
-		if !strings.Contains(out, test.says) || strings.Contains(out, test.omits) {
+		out, warnings := i.Say(t, 0, strings.Fields("connect "+test.words+" --to "+app.URL)...)
+		if out += warnings; !strings.Contains(out, test.says) || strings.Contains(out, test.omits) {
 			t.Errorf("connect %s prints\n%s\nwant %q without %q", test.words, out, test.says, test.omits)
 		}
 	}
@@ -176,6 +176,28 @@ func TestVariantNeedsOtherLookupKeys(t *testing.T) {
 	if out := i.Command(t, 0, strings.Fields(unquote(advised))...); strings.Contains(out, "may not find new") {
 		t.Errorf("the advised command warns:\n%s", out)
 	}
+}
+
+// The variant by-waybill stores each scan as a message, and only as_provider puts the push around it again.
+func TestVariantThatSplitsRequests(t *testing.T) {
+	t.Parallel()
+	i, to := rig.NewWorld(t).Start(t), " --source sf --to "+rig.NewDownstream(t, nil).URL
+	const advised = "sources change sf --variant by-waybill"
+	i.Expect(t, 0, "sources create sf --provider sf-express --secret-file "+rig.TempFile(t, appSecret))
+	i.Expect(t, 0, "handlers create app --as-provider"+to)
+	i.Expect(t, 1, "doctor --production", advised)
+
+	i.Expect(t, 0, "handlers create ledger"+to)
+	if out := i.Command(t, 1, "doctor", "--production"); strings.Contains(out, advised) {
+		t.Errorf("doctor advises a variant that changes the body for ledger:\n%s", out)
+	}
+	i.Expect(t, 0, "handlers create picky --as-provider --expression has(body.Body)"+to)
+	i.Expect(t, 0, advised, "each item", "for the handlers ledger, picky.")
+	i.Expect(t, 0, "sources change sf --variant url-token", "a whole request", "for the handlers ledger, picky.")
+	i.Expect(t, 0, "handlers delete picky")
+	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "sf.yaml", "sources: [{name: sf, provider: sf-express, secrets: ['***'], "+
+		"settings: {items: {split: true}}}]"), "for the handler ledger.")
+	i.Expect(t, 1, "doctor --production", advised) // it no longer changes the body
 }
 
 func TestNewAnswerRuleNamesHandlers(t *testing.T) {

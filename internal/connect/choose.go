@@ -37,8 +37,9 @@ type Choice struct {
 	listedLast bool   // it is newer than the others, which keep their places in the list that programs read
 
 	// These fields describe a stored source or handler without the setting. cost is "" if that is no finding.
-	cost, flags  string
-	handlerLacks func(*inbox.Handler) bool
+	cost, flags    string
+	advisedVariant string // the one that flags names, if any
+	handlerLacks   func(*inbox.Handler) bool
 }
 
 // Shown formats the value for people.
@@ -135,7 +136,7 @@ func variant(p *providers.Provider, v providers.Variant, lookupKeys []string) []
 		c.Reason = "The sheet recommends it."
 	}
 	if corrected := newestWithoutParents(p, v); corrected.Name != v.Name {
-		c.flags = "--variant " + corrected.Name
+		c.flags, c.advisedVariant = "--variant "+corrected.Name, corrected.Name
 		if len(lookupKeys) > 0 && len(outdatedKeys(v, corrected)) > 0 {
 			c.flags = variantFlags(lookupKeys, v, corrected)
 		}

@@ -59,7 +59,7 @@ func (s *Safeguards) SuggestParents(
 			}
 		}
 		wouldWait := func(h *inbox.Handler) bool { return !h.PassRejected || passesSlowly(h) && !mayChange(h) }
-		flags := flagsForParents(catalog, *source)
+		flags := flagsForParents(catalog, source, handlers)
 		if flags == "" || slices.ContainsFunc(ordered, wouldWait) {
 			continue
 		}
@@ -108,8 +108,9 @@ func parentsNote(source, flags string, ordered []*inbox.Handler) inbox.Finding {
 }
 
 // flagsForParents returns the flags that give a source the variant with a parent key. It returns "" if there is no
-// such variant, if the source must first change to a corrected one, or if it has an ordering key of its own.
-func flagsForParents(catalog *providers.Catalog, source inbox.Source) string {
+// such variant, if the source must first change to a corrected one, if it has an ordering key of its own, or if one of
+// the handlers would get another body.
+func flagsForParents(catalog *providers.Catalog, source *inbox.Source, handlers []*inbox.Handler) string {
 	p, ok := catalog.Provider(source.Provider)
 	if !ok {
 		return ""
@@ -119,7 +120,8 @@ func flagsForParents(catalog *providers.Catalog, source inbox.Source) string {
 		return ""
 	}
 	next, _ := p.Variant(newest(p, v.Name))
-	if source.Variant = next.Name; catalog.OwnKey(&source) == nil {
+	after := *source
+	if after.Variant = next.Name; catalog.OwnKey(&after) == nil || changesBody(catalog, source, next.Name, handlers) {
 		return ""
 	}
 	// A lookup finds a message by its ordering key. A child loses that, so the variant suggests a lookup key for it.

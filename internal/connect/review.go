@@ -37,9 +37,11 @@ func missing(kind, problem, cost string, commands ...string) Missing {
 // HasType reports whether a source has recently got a message whose type matches a glob.
 type HasType func(source int64, glob string) bool
 
-// Review compares the enabled sources and their handlers with what Choose gives them.
+// Review compares the enabled sources and their handlers with what Choose gives them. It reports only handlers that
+// the caller may change, but handlers must also have the others.
 func Review(
-	catalog *providers.Catalog, sources []*inbox.Source, handlers []*inbox.Handler, has HasType,
+	catalog *providers.Catalog, sources []*inbox.Source, handlers []*inbox.Handler,
+	mayChange func(*inbox.Handler) bool, has HasType,
 ) (found []Missing) {
 	reported := map[string]bool{} // a handler may lack a setting for several sources
 	for _, s := range sources {
@@ -47,12 +49,15 @@ func Review(
 		if err != nil || !s.Enabled {
 			continue // it gets no webhooks; if its sheet is the cause, the ordinary findings say so
 		}
+		plan.Source = slices.DeleteFunc(plan.Source, func(c Choice) bool {
+			return c.advisedVariant != "" && changesBody(catalog, s, c.advisedVariant, handlers)
+		})
 		for _, m := range reviewSource(s, plan, has) {
 			m.Source, m.Subject.Source = s.Name, s.ID
 			found = append(found, m)
 		}
 		for _, h := range handlers {
-			if !h.SubscribesTo(s.Name) {
+			if !h.SubscribesTo(s.Name) || !mayChange(h) {
 				continue
 			}
 			for _, m := range reviewHandler(h, plan) {
