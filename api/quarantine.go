@@ -63,11 +63,16 @@ func (s *server) ListRefusalReasons(
 	if err != nil {
 		return nil, err
 	}
+	sources, err := s.cfg.Store.Sources(ctx)
+	if err != nil {
+		return nil, err
+	}
 	list := ListRefusalReasons200JSONResponse{Items: make([]RefusalReason, len(reasons))}
 	for i, r := range reasons {
 		list.Items[i] = RefusalReason{
 			Source: r.Source, RefusedFor: r.RefusedFor, Held: r.Held, Count: showCount(r.Count), Oldest: r.Oldest.UTC(),
-			Newest: r.Newest.UTC(), Latest: inbox.FormatMessage(r.Latest), Advice: inbox.Advice(r.RefusedFor),
+			Newest: r.Newest.UTC(), Latest: inbox.FormatMessage(r.Latest),
+			Advice: s.refusalAdvice(r.Source, r.RefusedFor, sources...),
 		}
 	}
 	return list, nil

@@ -30,7 +30,7 @@ func (s *server) ListSources(ctx context.Context, _ ListSourcesRequestObject) (L
 	if err != nil {
 		return nil, err
 	}
-	refusals, err := s.refusals(ctx, within(ctx))
+	refusals, err := s.refusals(ctx, within(ctx), sources...)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func (s *server) GetSource(ctx context.Context, request GetSourceRequestObject) 
 	if err != nil {
 		return nil, orNotFound(err, "source", request.Name)
 	}
-	refusals, err := s.refusals(ctx, &inbox.Reach{Sources: []int64{source.ID}})
+	refusals, err := s.refusals(ctx, &inbox.Reach{Sources: []int64{source.ID}}, source)
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (s *server) GetSource(ctx context.Context, request GetSourceRequestObject) 
 }
 
 // refusals returns the refusal of each source whose latest request was refused, keyed by source id.
-func (s *server) refusals(ctx context.Context, of *inbox.Reach) (map[int64]*Refusal, error) {
+func (s *server) refusals(ctx context.Context, of *inbox.Reach, sources ...*inbox.Source) (map[int64]*Refusal, error) {
 	list, err := s.cfg.Store.SourceStats(ctx, of)
 	if err != nil {
 		return nil, err
@@ -154,11 +154,22 @@ func (s *server) refusals(ctx context.Context, of *inbox.Reach) (map[int64]*Refu
 	for i := range list {
 		if r := list[i].Refusal; r != nil {
 			refusals[list[i].SourceID] = &Refusal{
-				Request: strconv.FormatInt(r.Request, 10), RefusedFor: r.For, At: r.At.UTC(), Advice: inbox.Advice(r.For),
+				Request: strconv.FormatInt(r.Request, 10), RefusedFor: r.For, At: r.At.UTC(),
+				Advice: s.refusalAdvice(list[i].Source, r.For, sources...),
 			}
 		}
 	}
 	return refusals, nil
+}
+
+// refusalAdvice returns the advice for the named source, or the general one if sources doesn't have it.
+func (s *server) refusalAdvice(name, reason string, sources ...*inbox.Source) string {
+	at := slices.IndexFunc(sources, func(source *inbox.Source) bool { return source.Name == name })
+	if at < 0 {
+		return inbox.Advice(reason)
+	}
+	advice, _ := connect.RefusalAdvice(s.cfg.Catalog, sources[at], reason)
+	return advice
 }
 
 // ChangeSource handles PATCH /sources/{name}.
@@ -313,7 +324,7 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 	switch {
 	case tested.RefusedFor != "":
 		shown.Result, shown.RefusedFor = TestRefused, &tested.RefusedFor
-		shown.Advice = new(inbox.Advice(tested.RefusedFor))
+		shown.Advice = new(s.refusalAdvice(source.Name, tested.RefusedFor, source))
 	case tested.Duplicate:
 		shown.Result = TestDuplicate
 	}

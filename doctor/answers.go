@@ -37,19 +37,19 @@ func countedRequests(t *tally.Tally) string {
 // quarantineLead is how much earlier a request can have arrived than its refusal was counted.
 const quarantineLead = time.Minute
 
-// refusalAdvice says why a source refuses requests for this reason, and what to do.
-func (j *Judge) refusalAdvice(s *inbox.Source, reason string) string {
-	if advisor, ok := j.Secrets.(optional.ConfigAdvisor); ok && reason == "requirement_failed" {
-		if mistake := advisor.ConfigMistake(s); mistake != "" {
-			return mistake
-		}
+// refusalAdvice says why a source refuses requests for this reason, and what to do. Any commands replace the usual
+// remedy, which doesn't fit the source's sheet then.
+func refusalAdvice(s *inbox.Source, reason string, sheets SecretAdvisor) (advice string, commands []string) {
+	if advisor, ok := sheets.(optional.RefusalAdvisor); ok {
+		return advisor.RefusalAdvice(s, reason)
 	}
-	return inbox.Advice(reason)
+	return inbox.Advice(reason), nil
 }
 
 // notTaken reports the requests that a source has refused.
-func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio float64, advice string) {
+func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio float64, sheets SecretAdvisor) {
 	r, severity := &v.Refused, severityWarning
+	advice, commands := refusalAdvice(s, r.Reason, sheets)
 	effect := "If the provider sent these, its messages weren't accepted."
 	switch {
 	case r.State == inbox.HealthFailing:
@@ -74,10 +74,13 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 	if flags := remedies[r.Reason]; flags != "" {
 		first = "inboxd sources " + fmt.Sprintf(flags, s.Name)
 	}
+	if len(commands) == 0 {
+		commands = []string{first}
+	}
 	f := v.report(severity, "source_refusing", problem, effect)
 	if !s.Enabled {
 		f.addActions(enable(s.Name))
-	} else if f.addCommand(first); quarantined {
+	} else if f.Commands = commands; quarantined {
 		f.addActions(verifyAgain(s.Name, false))
 	}
 	if r.Kind == tally.Unsigned {

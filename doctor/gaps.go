@@ -32,7 +32,7 @@ func ignoresAllTypes(s *inbox.Source, g *inbox.GapState) bool {
 }
 
 // gaps reports what the gap check has found, and whether it still runs. g is nil if the source has no API key.
-func (v *verdict) gaps(s *inbox.Source, g *inbox.GapState) {
+func (v *verdict) gaps(s *inbox.Source, g *inbox.GapState, sheets SecretAdvisor) {
 	const unnoticed = "Events that never arrive go unnoticed."
 	about, enterKey := "The gap check of the source "+s.Name+" ", "inboxd sources change "+s.Name+" --api-key-file -"
 	if s.APIKey == "" && s.OnGap == inbox.OnGapStore {
@@ -43,7 +43,7 @@ func (v *verdict) gaps(s *inbox.Source, g *inbox.GapState) {
 	if g == nil {
 		return
 	}
-	v.missingEvents(s, g)
+	v.missingEvents(s, g, sheets)
 	switch idle := gapCheckIdle(s, g, v.now); {
 	case g.Failing:
 		v.report(severityWarning, "gap_check_failing", about+"can't run: "+g.Error,
@@ -65,20 +65,25 @@ func (v *verdict) gaps(s *inbox.Source, g *inbox.GapState) {
 	v.otherTypes(s, g)
 }
 
-func (v *verdict) missingEvents(s *inbox.Source, g *inbox.GapState) {
+func (v *verdict) missingEvents(s *inbox.Source, g *inbox.GapState, sheets SecretAdvisor) {
 	if g.Refused.N > 0 {
 		problem := fmt.Sprintf("%s in the quarantine of the source %s (%s)",
 			formatCount(g.Refused, "event that the provider lists is", "events that the provider lists are"),
 			s.Name, g.RefusedFor)
-		effect := "The refused requests are genuine: " + inbox.Advice(g.RefusedFor)
-		first := "inboxd quarantine list --source " + s.Name
-		if g.RefusedFor == "signature_mismatch" || g.RefusedFor == "unknown_key" {
+		advice, commands := refusalAdvice(s, g.RefusedFor, sheets)
+		effect := "The refused requests are genuine: " + advice
+		switch {
+		case len(commands) > 0:
+		case g.RefusedFor == "signature_mismatch", g.RefusedFor == "unknown_key":
 			problem += ", so the source almost certainly has a wrong secret"
-			effect, first = "The refused requests are genuine", "inboxd sources secrets add "+s.Name+" --secret-file -"
+			effect = "The refused requests are genuine"
+			commands = []string{"inboxd sources secrets add " + s.Name + " --secret-file -"}
+		default:
+			commands = []string{"inboxd quarantine list --source " + s.Name}
 		}
-		v.report(severityError, "gap_refused", problem,
-			sentence(effect)+" After you fix the cause, verify them again.",
-		).addCommand(first).addActions(verifyAgain(s.Name, false))
+		f := v.report(severityError, "gap_refused", problem, sentence(effect)+" After you fix the cause, verify them again.")
+		f.Commands = commands
+		f.addActions(verifyAgain(s.Name, false))
 	}
 	if g.Missing.N > 0 {
 		effect := "No handler has received them. Take them in, or dismiss them if they aren't needed."

@@ -63,3 +63,28 @@ func TestGapFindings(t *testing.T) {
 		}
 	}
 }
+
+// keylessSheet is a sheet whose provider has no secret.
+type keylessSheet struct{}
+
+func (keylessSheet) SecretWarnings(*inbox.Source) []*inbox.InvalidError { return nil }
+
+func (keylessSheet) RefusalAdvice(*inbox.Source, string) (advice string, commands []string) {
+	return "the config is wrong", []string{"inboxd sources get shop"}
+}
+
+func TestRefusedGapWithoutASecret(t *testing.T) {
+	t.Parallel()
+	g := &inbox.GapState{HasTypes: true, GapRecord: inbox.GapRecord{ProgressedAt: now}}
+	g.Refused.N, g.RefusedFor = 1, "signature_mismatch"
+	judge := Judge{
+		Sources:  []*inbox.Source{{ID: 1, Name: "shop", Enabled: true, APIKey: "key"}},
+		Handlers: []*inbox.Handler{{ID: 1, Sources: []string{"*"}}}, Secrets: keylessSheet{},
+		Vitals: &inbox.Vitals{Stats: inbox.Stats{At: now}, Gaps: map[int64]*inbox.GapState{1: g}},
+	}
+	f := judge.Assess(nil)[0].Findings[0]
+	if text := f.Problem + f.Effect + strings.Join(f.Commands, "; "); strings.Contains(text, "secret") ||
+		!strings.Contains(text, "the config is wrong") || f.Commands[0] != "inboxd sources get shop" {
+		t.Errorf("the finding says %s, want the sheet's advice and no secret", text)
+	}
+}

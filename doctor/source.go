@@ -78,7 +78,7 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 	v.heldMessages(s, m.held)
 	if s.Enabled {
 		v.leftInBacklog(s, m)
-		v.gaps(s, gaps)
+		v.gaps(s, gaps, j.Secrets)
 		v.unroutedUnmeasured(s, j.Vitals.UnroutedError)
 		v.silence(s, &m.traffic)
 		v.unsigned(s)
@@ -125,7 +125,7 @@ func (j *Judge) sourceCause(v *verdict, s *inbox.Source, m *sourceVitals, backlo
 	case health.SecretUnusable:
 		v.sourceSecret(s)
 	case health.NotTaken:
-		v.notTaken(s, &m.traffic, cmp.Or(j.RefusedRatio, defaultRefusedRatio), j.refusalAdvice(s, v.Refused.Reason))
+		v.notTaken(s, &m.traffic, cmp.Or(j.RefusedRatio, defaultRefusedRatio), j.Secrets)
 	case health.Unconfirmed:
 		v.unconfirmed(s, m.refused())
 	default:

@@ -20,6 +20,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lookup"
+	"github.com/inboxd/inboxd/internal/optional"
 	"github.com/inboxd/inboxd/internal/orderbreak"
 	"github.com/inboxd/inboxd/internal/quarantine"
 	"github.com/inboxd/inboxd/internal/tenants"
@@ -209,6 +210,7 @@ func (g *Gateway) openProcessor(context.Context) error {
 type leaderPools struct {
 	watchedDB
 	leader.LeaseStore
+	optional.RefusalAdvisor
 	partitions *postgres.DB
 }
 
@@ -223,7 +225,7 @@ func (g *Gateway) openLeader(context.Context) error {
 	}
 	settings, log := &g.cfg.Settings, g.cfg.Log
 	watched := watchedDB{g.leaderDB, g.reporter}
-	pools := leaderPools{watched, g.db, g.adminDB}
+	pools := leaderPools{watched, g.db, advisor{g.checker(), g}, g.adminDB}
 	if settings.Connections <= 2*settings.Flushers { // messages may need all of these connections
 		pools.LeaseStore = g.leaderDB
 	}

@@ -147,9 +147,9 @@ func (a advisor) RequiredAnswer(source *inbox.Source) string {
 	return ""
 }
 
-// ConfigMistake is connect.ConfigMistake.
-func (a advisor) ConfigMistake(source *inbox.Source) string {
-	return connect.ConfigMistake(a.catalog, source)
+// RefusalAdvice is connect.RefusalAdvice.
+func (a advisor) RefusalAdvice(source *inbox.Source, reason string) (advice string, commands []string) {
+	return connect.RefusalAdvice(a.catalog, source, reason)
 }
 
 // SeparatingKey returns the tenant key that would end the shared order of a source's tenants, or "".

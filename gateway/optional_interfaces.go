@@ -30,7 +30,6 @@ var (
 	_ optional.AnswerAdvisor     = advisor{}
 	_ optional.AuditSummarizer   = (*postgres.DB)(nil)
 	_ optional.DryRunAuditor     = (*postgres.DB)(nil)
-	_ optional.ConfigAdvisor     = advisor{}
 	_ optional.DuplicateAdvisor  = advisor{}
 	_ optional.EarlyRetrier      = leaderPools{}
 	_ optional.ExpressionAdvisor = operatorEvaluator{}
@@ -40,6 +39,8 @@ var (
 	_ optional.PayloadStore      = (*postgres.DB)(nil)
 	_ optional.PendingClaimer    = watchedDB{}
 	_ optional.PoolOwner         = (*postgres.DB)(nil)
+	_ optional.RefusalAdvisor    = advisor{}
+	_ optional.RefusalAdvisor    = leaderPools{}
 	_ optional.RefusalStore      = relayStates{}
 	_ optional.SecretResolver    = (*postgres.DB)(nil)
 	_ optional.SignatureAdvisor  = advisor{}

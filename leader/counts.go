@@ -10,6 +10,7 @@ import (
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/optional"
 )
 
 // leastRefused is the lowest number of refused requests whose share sets inboxd_source_refusing.
@@ -107,12 +108,16 @@ func (l *Leader) notifyRefusing(ctx context.Context, s *inbox.SourceStats) error
 	if s.Refusal == nil || !s.New() || !health.Refusing(s) || l.refused[s.SourceID].Equal(s.Changed) {
 		return nil
 	}
+	advice := inbox.Advice(s.Refusal.For)
+	if advisor, ok := l.cfg.Store.(optional.RefusalAdvisor); ok {
+		advice, _ = advisor.RefusalAdvice(l.cfg.Snapshots.Current().SourceByID(s.SourceID), s.Refusal.For)
+	}
 	err := l.cfg.Store.Tell(ctx, inbox.Notice{
 		ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeSourceRefusing, s.SourceID, s.Changed.UTC().Format(time.RFC3339Nano)),
 		Type: inbox.NoticeSourceRefusing, Source: s.Source,
 		Text: fmt.Sprintf("%s refuses its provider's requests (%s): %s. `inboxd quarantine get %d` shows the request. "+
 			"After you fix the cause, run `inboxd quarantine verify --source %s` to accept it.",
-			s.Source, s.Refusal.For, inbox.Advice(s.Refusal.For), s.Refusal.Request, s.Source),
+			s.Source, s.Refusal.For, advice, s.Refusal.Request, s.Source),
 	})
 	if err == nil {
 		l.refused[s.SourceID] = s.Changed

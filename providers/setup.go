@@ -67,6 +67,11 @@ func (c *Catalog) Setup(src *inbox.Source) sheetsetup.Facts {
 	for i, choice := range facts.Config {
 		facts.Config[i].Given = configured.config[choice.Name]
 	}
+	for _, p := range configured.signedPlaces() {
+		if p.kind == inConfig && !slices.Contains(facts.SignedConfig, p.name) {
+			facts.SignedConfig = append(facts.SignedConfig, p.name)
+		}
+	}
 	hasSecret := slices.ContainsFunc(src.Secrets, func(secret inbox.Secret) bool {
 		about, _, _ := configured.purposeOf(secret)
 		return about.name == facts.OrderNeeds

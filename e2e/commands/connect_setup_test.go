@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
@@ -198,6 +199,44 @@ func TestVariantThatSplitsRequests(t *testing.T) {
 	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "sf.yaml", "sources: [{name: sf, provider: sf-express, secrets: ['***'], "+
 		"settings: {items: {split: true}}}]"), "for the handler ledger.")
 	i.Expect(t, 1, "doctor --production", advised) // it no longer changes the body
+}
+
+func TestRefusedSignatureOfPayPal(t *testing.T) {
+	t.Parallel()
+	i := rig.NewWorld(t).Start(t)
+	i.Expect(t, 0, "sources create paypal --provider paypal --mock")
+	catalog, err := providers.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	simulator, err := catalog.Mock("paypal", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	simulator.Settings = []byte(`{"config": {"webhook_id": "WEBHOOK_ID"}}`)
+	verifier, err := catalog.Configure(simulator)
+	if err != nil {
+		t.Fatal(err)
+	}
+	request, err := verifier.Sign(providers.Draft{Path: "/in/paypal", Now: time.Now()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	i.PostSigned(t, request)
+	var found client.Finding
+	i.Reported(t, "a finding reports the refusals", func() bool {
+		return slices.ContainsFunc(i.Findings(t), func(f client.Finding) bool {
+			found = f
+			return f.Kind == "source_refusing"
+		})
+	})
+	if text := found.Problem + strings.Join(found.Commands, "; "); !strings.Contains(text, "config webhook_id") ||
+		strings.Contains(text, "secret") || !strings.Contains(text, "inboxd providers show paypal") {
+		t.Errorf("the finding says %s\nwant the config and the provider's notes, and no secret", text)
+	}
+	i.Quarantined(t, 1)
+	i.Expect(t, 0, "quarantine reasons", "config webhook_id")
+	i.Expect(t, 0, "sources get paypal --json", "config webhook_id")
 }
 
 func TestNewAnswerRuleNamesHandlers(t *testing.T) {

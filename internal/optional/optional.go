@@ -67,10 +67,11 @@ type AnswerAdvisor interface {
 	RequiredAnswer(*inbox.Source) string
 }
 
-// ConfigAdvisor extends doctor.SecretAdvisor.
-type ConfigAdvisor interface {
-	// ConfigMistake names a config of the source that no request can match, and its valid values, or returns "".
-	ConfigMistake(*inbox.Source) string
+// RefusalAdvisor extends doctor.SecretAdvisor and leader.Store.
+type RefusalAdvisor interface {
+	// RefusalAdvice is inbox.Advice, fitted to the source's sheet. Any commands replace the usual remedy for the reason.
+	// The source may be nil.
+	RefusalAdvice(source *inbox.Source, reason string) (advice string, commands []string)
 }
 
 // SignatureAdvisor extends doctor.SecretAdvisor.

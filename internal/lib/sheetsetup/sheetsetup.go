@@ -16,6 +16,8 @@ type Facts struct {
 	// needed, or if the source is known to have it.
 	OrderNeeds string
 	Config     []Choice
+	// SignedConfig has the names of the configs that are part of the signed text. It follows from the key signed.
+	SignedConfig []string
 }
 
 // Choice is a config for which the provider has a fixed set of values.
