@@ -44,6 +44,9 @@ func TestConnectSaysWhoGivesTheURL(t *testing.T) {
 	for _, test := range []struct{ words, says, omits string }{
 		{"payu --name a --variant europe", "Enter this URL in your app", "at the provider"},
 		{"mollie --name b --variant classic", "--keep-path", "at the provider"},
+		{"payu --name d --variant europe", "only if the app has a separate setting", "?token="},
+		{"cashfree", "let its proxy pass", "?token="},
+		{"mollie --name f --variant classic-token", "needs a path token", "at the provider"},
 		{"mollie --name c", "endpoint at the provider", "--keep-path"},
 		{"mercadopago", "notification_url", "Enter this URL in your app"},
 	} {

@@ -19,7 +19,7 @@ import (
 	"github.com/inboxd/inboxd/internal/testing/installed"
 )
 
-// startScenes belong to the README, the tutorial, the carrier's guide and the checklist.
+// startScenes belong to the README, the tutorial, the guides for an app and a carrier, and the checklist.
 var startScenes = scenes{
 	"README": func(t *testing.T, r *reader) { r.useDatabase(r.databases.empty(t)) },
 	// Typed again on another day, the first lines lead to the same installation: its secrets can be opened.
@@ -43,6 +43,9 @@ var startScenes = scenes{
 		r.await(t, "curl --silent http://127.0.0.1:9000", "Unsupported method")
 		r.await(t, "inboxd quarantine list", "signature_mismatch") // the forged event takes a message number
 	},
+
+	"guides/connect-an-app#if-the-app-gives-the-provider-its-url": placeShopProxy,
+	"guides/connect-an-app#correct-a-url":                         payThroughShopProxy,
 
 	"guides/track-parcels": func(_ *testing.T, r *reader) {
 		r.serve(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"return_code":"0000"}`) })

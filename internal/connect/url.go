@@ -26,12 +26,17 @@ func (p *Plan) URLAdvice() string {
 	if p.setup.URLAs == "" {
 		return ""
 	}
-	advice := "Your app gives the provider the URL as " + p.setup.URLAs + ", so set it in the app, not in a dashboard."
+	advice := "Your app gives the provider the URL as " + p.setup.URLAs + ", so no dashboard sets it."
 	if p.setup.OrDashboard {
-		advice = "If your app gives the provider a URL as " + p.setup.URLAs + ", set the source's URL in the app too."
+		advice = "Your app may also give the provider a URL as " + p.setup.URLAs + "."
 	}
+	advice += " Give it the source's URL only if the app has a separate setting for notifications. Otherwise keep the " +
+		"app's URL, and let its proxy pass the provider's requests on, as docs/guides/connect-an-app.md shows."
 	if !p.scheme.CoversPath {
 		advice += " If the app adds an id to the path, that works only with --keep-path."
+	}
+	if name := p.scheme.Parameter; name != "" {
+		advice += " An app that appends to the whole URL needs a path token instead of ?" + name + "=."
 	}
 	return advice
 }
