@@ -60,6 +60,9 @@ func TestAdvisedOrderingKeys(t *testing.T) {
 		{"stripe", `{"id": "e", "data": {"object": {"id": "ch", "customer": "cus", "payment_intent": "pi"}}}`, "cus"},
 		{"stripe", `{"id": "e", "data": {"object": {"id": "ch", "customer": null, "payment_intent": "pi"}}}`, "pi"},
 		{"stripe", `{"id": "e", "data": {"object": {"id": "pi", "customer": null}}}`, "pi"},
+		{"revenuecat", `{"event": {"id": "e", "original_transaction_id": "GPA.3", "app_user_id": "now", ` +
+			`"original_app_user_id": "first"}}`, "first"},
+		{"revenuecat", `{"event": {"id": "e", "app_user_id": "now"}}`, "now"},
 		{"xendit", `{"data": {"id": "py", "reference_id": "order-1"}}`, "order-1"},
 		{"xendit", `{"id": "inv0", "external_id": "order-1", "status": "EXPIRED"}`, "order-1"},
 	} {

@@ -64,6 +64,22 @@ func TestRepeatedIDs(t *testing.T) {
 	}
 }
 
+// The samples of PayPal's simulator share their ids across types.
+func TestRepeatedIDOfPayPalsSimulator(t *testing.T) {
+	t.Parallel()
+	for webhook, own := range map[string]bool{"WEBHOOK_ID": true, "1JE4291016473214C": false} {
+		source, err := embedded(t).Mock("paypal", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		source.Settings = []byte(`{"config": {"webhook_id": "` + webhook + `"}}`)
+		item := itemOf(t, configure(t, source), `{"id": "WH-1", "event_type": "CHECKOUT.ORDER.COMPLETED"}`)
+		if item.OwnMessage != own || item.MessageID != "WH-1" {
+			t.Errorf("%s: OwnMessage = %t with the id %s, want %t with WH-1", webhook, item.OwnMessage, item.MessageID, own)
+		}
+	}
+}
+
 // adyenItem returns a notification that isn't signed yet.
 func adyenItem(at, reason string) string {
 	return `{"live": "false", "notificationItems": [{"NotificationRequestItem": {

@@ -46,7 +46,10 @@ func TestConnectSaysWhoGivesTheURL(t *testing.T) {
 		{"mollie --name b --variant classic", "--keep-path", "at the provider"},
 		{"payu --name d --variant europe", "only if the app has a separate setting", "?token="},
 		{"cashfree", "let its proxy pass", "?token="},
+		{"cashfree --name e", "getallheaders()", "Enter this URL in your app"},
 		{"mollie --name f --variant classic-token", "needs a path token", "at the provider"},
+		{"ups-track-alert", "--variant bearer-updates", "at the provider"},
+		{"ups-track-alert --name g --variant bearer-updates", "at the provider", "version 1"},
 		{"mollie --name c", "endpoint at the provider", "--keep-path"},
 		{"mercadopago", "notification_url", "Enter this URL in your app"},
 	} {

@@ -58,6 +58,11 @@ require:
   # Time and body have no separator, so only the fixed length prevents moving a digit from one to the other.
   - {value: "{header:x-webhook-timestamp}", matches: '\d{13}'}
 
+advice:
+  - >-
+    Cashfree's example for PHP looks up lower-case names in getallheaders(), and then fails with the status 200, because
+    inboxd sends X-Webhook-Signature. Let such an app ignore the case, as docs/existing-endpoint.md explains.
+
 # Events have no id. X-Idempotency-Key, which newer versions send, is a hash of the body too, but isn't signed.
 message_id: "sha256:{sha256:body}"
 message_type: ["{json:type}", "{json:event_type}"]

@@ -10,6 +10,7 @@ facts:
   retries: 3 times, about 35 min apart
   pitfalls:
     - Without a salt nothing is signed, and with an empty one the signature proves nothing.
+    - If your app makes a salt for each parcel, choose variant url-token. The app still gets each push's own sign.
     - The status abort ends a subscription; some parcels have to be subscribed to again.
     - >-
       A push has no id or time of its own, so a second abort with the same text is a duplicate and isn't delivered.

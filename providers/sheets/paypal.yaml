@@ -11,7 +11,12 @@ facts:
     - >-
       Only a CRC-32 of the body is signed, which is easy to forge. Fetch the payment from the API before you move
       money.
-    - Events of the dashboard's simulator are signed for the webhook id WEBHOOK_ID.
+    - >-
+      Events of the dashboard's simulator are signed for the webhook id WEBHOOK_ID, so try them at a separate source
+      with that id. Your app then gets each type, but the same sample sent twice is a duplicate.
+    - >-
+      The older IPNs have no signature, and are refused. If your app verifies them with PayPal itself, give them a
+      source of their own with inboxd connect none.
     - PayPal connects only to port 443.
     - >-
       Variant by-payment orders a capture or a sale with its refunds, reversals and disputes. Checkout orders and
@@ -111,6 +116,8 @@ lookup_keys:
   - "{json:resource.purchase_units[0].invoice_id}"
   - "{json:resource.supplementary_data.related_ids.order_id}"
 event_time: {from: "{json:create_time}", unit: date}
+# Several of the simulator's samples have the same id.
+duplicate: {own_message: [{value: "{config:webhook_id}", equals: WEBHOOK_ID}]}
 
 events:
   sees: attempts

@@ -11,7 +11,12 @@ facts:
   pitfalls:
     - Fetch the subscriber from the API before you grant anything, or use variant signature, which protects the body.
     - Cancellations may come 2 h late.
-    - A TRANSFER has no ordering key, so it may overtake its purchase.
+    - TRANSFER and PURCHASE_REDEEMED have no ordering key, so they may overtake their purchase.
+    - >-
+      A user's subscriptions aren't ordered with each other, and on Google Play the next one has a new
+      original_transaction_id. So an expiration may arrive after the next purchase. To order by user, use the settings
+      {"ordering_key": ["{json:event.original_app_user_id}", "{json:event.app_user_id}"]}. A subscription that is
+      transferred to another user then changes its key.
     - >-
       Two projects may have the same user ids. If several send to one source, add ?project=NAME to the URL of each, and
       set the suggested tenant key.

@@ -23,6 +23,7 @@ facts:
       events name no parent. To send a customer's events one by one, use the settings {"ordering_key":
       ["{json:data.object.customer}", "{json:data.object.payment_intent}", "{json:data.object.id}"]}. An object that
       names no customer, such as a dispute, may then overtake a customer's payment.
+    - Thin events whose related_object has no id, such as v1.tax.settings.updated, aren't ordered.
     - >-
       The attempts to pay for one order aren't ordered if your app creates a new payment intent or session for each.
       The key by customer orders them, but then all of a customer's events wait for each other. A guest's attempts

@@ -10,7 +10,9 @@ facts:
   category: logistics
   sure: partly
   pitfalls:
-    - A subscription expires after 14 days, and doesn't report events from before its creation.
+    - >-
+      A subscription to a tracking number expires after 14 days. In UPS's example, one to an account doesn't expire.
+      Events from before a subscription aren't reported.
     - The credential doesn't protect the body. Check the Track API before you move money.
     - >-
       Detail: Version 2 has no destination.credential, so a source for version 1 refuses all its requests.
@@ -23,6 +25,10 @@ facts:
 variants:
   credential:
     setup: {url_as: each subscription's destination}
+    advice:
+      - >-
+        This source is for version 1 of UPS's API, and refuses all requests of version 2, whose URL is entered in UPS's
+        portal. For version 2, connect another source with --name NAME --variant bearer-updates.
     secrets:
       secret: the credential that you gave UPS with the subscription
     signature:
