@@ -124,10 +124,12 @@ func TestKeepPathWithAnyText(t *testing.T) {
 func TestKeepPathWithAnEscapedSecret(t *testing.T) {
 	t.Parallel()
 	w := newPathWorld(t)
-	w.Expect(t, 0, "sources create shop --provider kuaidi100 --keep-path --secret-file "+rig.TempFile(t, "Zk4+ñ9/Qw7//Lp2x==")+
-		" --secret-file "+rig.TempFile(t, "k:4 ñ"))
+	w.Expect(t, 0, "sources create shop --provider kuaidi100 --keep-path"+
+		" --secret-file "+rig.TempFile(t, "Zk4+ñ9/Qw7//Lp2x==")+" --secret-file "+rig.TempFile(t, "k:4 ñ"))
 	w.post(t, "/order:17", http.StatusUnauthorized) // the path has passed
-	for _, further := range []string{"/Zk4%2B%C3%B19/Qw7//Lp2x%3D%3D", "/a/1-Zk4+%c3%b19/Qw7//Lp2x==/", "/a/k:4%20%C3%B1"} {
+	for _, further := range []string{
+		"/Zk4%2B%C3%B19/Qw7//Lp2x%3D%3D", "/a/1-Zk4+%c3%b19/Qw7//Lp2x==/", "/a/k:4%20%C3%B1",
+	} {
 		w.post(t, further, http.StatusNotFound)
 	}
 }
