@@ -158,7 +158,8 @@ func (s *server) outOfOrder(ctx context.Context, in *NewJob, f inbox.Filter) (in
 	if len(messages) == 0 {
 		messages = []int64{0} // no message has this number, whereas an empty list would select all
 	}
-	// The handler has accepted each of them once, but an operator may have discarded a later replay.
+	// The handler has accepted each of them once, but an operator may have discarded a later replay. orderbreak
+	// recognizes its repairs by this further status.
 	f.Status, f.Also, f.Messages = inbox.Done, []inbox.Status{inbox.Discarded}, messages
 	return f, err
 }

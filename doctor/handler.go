@@ -118,6 +118,10 @@ func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
 			effect += " They block later messages of " +
 				formatCount(inbox.Count{N: m.blocked}, "ordering key", "ordering keys") + "."
 		}
+		if h.Late == inbox.LateHold {
+			effect += " A retry of all also sends those that were parked as late, which can overwrite newer states. " +
+				"--last-error-class selects the others."
+		}
 		f := v.report(severityError, "deliveries_parked", fmt.Sprintf("%s parked at the handler %s: %s",
 			formatCount(parked, "delivery is", "deliveries are"), h.Name, m.parked.Error), effect)
 		if !f.askAboutAnswers(h, m, m.parked.Error, m.errors.Parked) {

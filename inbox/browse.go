@@ -9,7 +9,7 @@ import (
 type Filter struct {
 	// Status is the message's status. If deliveries are listed or HandlerID is set, it is the delivery's status.
 	Status      Status
-	Also        []Status `json:",omitempty"` // more statuses to match; jobs allow only unfinished ones
+	Also        []Status `json:",omitempty"` // more statuses to match; a job has unfinished ones, or DISCARDED
 	SourceID    int64
 	HandlerID   int64
 	MessageType string // a type or a glob; see Match

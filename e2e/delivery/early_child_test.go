@@ -117,9 +117,9 @@ func TestParentKeyWaitsForABrokenOrder(t *testing.T) {
 		t.Errorf("while the order is broken, doctor advises %q", got)
 	}
 	restoreOrder(t, w, i, "2")
-	if noteCommands(t, i, "no_parent_key") == nil {
-		t.Error("after the replay, doctor doesn't offer the variant")
-	}
+	rig.Eventually(t, "the leader has seen the replay, and doctor offers the variant", func() bool {
+		return orderFinding(t, i) == nil && noteCommands(t, i, "no_parent_key") != nil
+	})
 }
 
 // TestASiblingThatIsAcceptedLate: the app rejects a checkout for 70 s, but accepts its invoice.
@@ -140,4 +140,50 @@ func TestASiblingThatIsAcceptedLate(t *testing.T) {
 	fixed.Store(true)
 	awaitDone(t, w, 2)
 	restoreOrder(t, w, i, "2")
+}
+
+// TestAReplayedSiblingIsReported: only a brief swap is harmless. Its repair calls for no further one.
+func TestAReplayedSiblingIsReported(t *testing.T) {
+	t.Parallel()
+	url, _ := rig.Answers(t, func(string) int { return http.StatusOK })
+	w, i := connectApp(t, url, "")
+	postOfSubscription(t, i, "created", "invoice", 0)
+	postOfSubscription(t, i, "paid", "invoice", 1)
+	postOfSubscription(t, i, "checkout", "checkout.session", 2)
+	awaitDone(t, w, 3)
+	i.Expect(t, 0, "replay 1 --wait")
+	command := orderCommand(t, i)
+	const age = `UPDATE outcome SET finished_at = finished_at - interval '1 min'`
+	w.Exec(t, age)
+	resend(t, w, i, command, "2") // the swap with the checkout was brief
+
+	w.Exec(t, age)
+	i.Expect(t, 0, "replay 2 --wait")
+	restoreOrder(t, w, i, "3")
+}
+
+// TestResumeRetriesFirst: a message that has arrived during the pause doesn't overtake the parked one.
+func TestResumeRetriesFirst(t *testing.T) {
+	t.Parallel()
+	var fixed atomic.Bool
+	url, _ := rig.Answers(t, func(string) int {
+		if fixed.Load() {
+			return http.StatusOK
+		}
+		return http.StatusUnprocessableEntity
+	})
+	w, i := connectApp(t, url, "")
+	i.Expect(t, 0, "handlers change app --permanent-status 422")
+	postOfSubscription(t, i, "past_due", "invoice", 0)
+	rig.Eventually(t, "the event is parked", func() bool {
+		return w.Count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 1
+	})
+	i.Expect(t, 0, "handlers pause app")
+	postOfSubscription(t, i, "active", "invoice", 60)
+	fixed.Store(true)
+	i.Expect(t, 0, "handlers resume app --retry --wait", "Old events can overwrite", "1 delivered")
+	awaitDone(t, w, 2)
+	if last := w.Count(t, `SELECT id FROM outcome ORDER BY finished_at DESC LIMIT 1`); last != 2 {
+		t.Errorf("the app has accepted message %d last, want 2", last)
+	}
 }

@@ -39,38 +39,6 @@ FROM h CROSS JOIN LATERAL (
 ) AS b
 ORDER BY turn, examined_at NULLS FIRST LIMIT @page`
 
-	// readLatest has the latest acceptance of each suspect m, and of the newest messages n of its key. The handler must
-	// get those last. A message is coming again if it has a delivery that isn't parked, or if a job that has replayed the
-	// suspect is still on its way to it.
-	readLatest = `
-SELECT s.no, n.id, n.event_time, n.received_at, o.last_at, o.first_at, o.first_end < o.last_at,
-       (n.id > j.cursor AND n.id < j.top) IS TRUE OR EXISTS (
-           SELECT FROM delivery WHERE (id, handler_id) = (n.id, s.handler_id) AND status || '' <> 'MANUAL_REQUIRED'
-           OFFSET 0)
-FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @received::timestamptz[]))
-     WITH ORDINALITY AS s (id, handler_id, received_at, no)
-CROSS JOIN LATERAL (
-    SELECT id, received_at, source_id, tenant, ordering_key, event_time FROM inbox_message
-    WHERE id = s.id AND received_at = s.received_at LIMIT 1
-) AS m
-LEFT JOIN LATERAL (
-    SELECT j.cursor, j.top FROM job_delivery AS d
-    CROSS JOIN LATERAL (SELECT * FROM job WHERE id = d.job_id LIMIT 1) AS j
-    WHERE (d.id, d.handler_id) = (s.id, s.handler_id) AND j.status = 'running' AND j.action = 'replay' LIMIT 1
-) AS j ON true
-CROSS JOIN LATERAL (
-    (` + ofKey + afterM + ` AND n.received_at >= m.received_at - @slack::interval
-     ORDER BY n.ordering_key DESC, n.id DESC LIMIT 100)
-    UNION ALL
-    SELECT m.id, m.received_at, m.event_time
-) AS n
-CROSS JOIN LATERAL (
-    SELECT max(finished_at) FILTER (WHERE ` + isAcceptance + `) AS last_at,
-           min(finished_at) FILTER (WHERE ` + isAcceptance + `) AS first_at, min(finished_at) AS first_end
-    FROM outcome WHERE id = n.id AND handler_id = s.handler_id AND finished_at >= n.received_at - @slack
-) AS o
-WHERE o.last_at IS NOT NULL`
-
 	// isUnchanged is false of a suspect that was accepted again during its examination.
 	isUnchanged = `id = @id AND handler_id + 0 = @handler AND noted_at = @noted_at`
 
@@ -144,10 +112,11 @@ func examine(ctx context.Context, conn pg.Conn, keys OwnKeys, page []*suspect) e
 		if s.judge(); s.state != broken {
 			continue
 		}
-		// The order may be right after all, if the messages are siblings. Only their bodies tell that.
+		// Fewer messages may be needed, or none, depending on their objects. Only their bodies tell those.
 		if err := addOwnKeys(ctx, conn, keys(s.Source), s.latest); err != nil {
 			return err
 		}
+		s.latest = withoutHarmful(s.latest)
 		s.judge()
 	}
 	return pg.KeepPlans(ctx, conn, func(batch *pgx.Batch) {
@@ -156,28 +125,6 @@ func examine(ctx context.Context, conn pg.Conn, keys OwnKeys, page []*suspect) e
 			s.store(batch)
 		}
 	})
-}
-
-func addLatest(ctx context.Context, conn pg.Conn, page []*suspect) error {
-	rows, _ := pg.QueryKept(ctx, conn, readLatest, pgx.StrictNamedArgs{
-		"ids":      pg.Column(page, func(s **suspect) int64 { return (*s).Message }),
-		"handlers": pg.Column(page, func(s **suspect) int64 { return (*s).Handler }),
-		"received": pg.Column(page, func(s **suspect) time.Time { return (*s).ReceivedAt }),
-		"slack":    pg.LedgerSlack,
-	})
-	var (
-		no int
-		a  acceptance
-	)
-	fields := []any{&no, &a.Message, pg.Nullable(&a.EventTime), &a.ReceivedAt, &a.At, &a.FirstAt, &a.IsRepeat, &a.IsComing}
-	_, err := pgx.ForEachRow(rows, fields, func() error {
-		page[no-1].latest = append(page[no-1].latest, a)
-		return nil
-	})
-	for _, s := range page {
-		slices.SortFunc(s.latest, byNumber)
-	}
-	return err
 }
 
 // judge sets the state. A break that has been reported stays so until the handler has accepted its repair.

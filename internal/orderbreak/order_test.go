@@ -60,7 +60,7 @@ func TestEventsOfOneActionAreNotResent(t *testing.T) {
 	t.Parallel()
 	at := func(second int64) time.Time { return time.Unix(second, 0) }
 	invoice := acceptance{Message: 1, OwnKey: "in_1", EventTime: at(100), ReceivedAt: at(200), At: at(345)}
-	invoice.FirstAt = invoice.At
+	invoice.BeforeRepair = invoice.At
 	for name, test := range map[string]struct {
 		newer  acceptance
 		resent bool
@@ -94,7 +94,7 @@ func TestSiblingsThatAreAcceptedFarApart(t *testing.T) {
 		var all []acceptance
 		for i, second := range test.acceptedAt {
 			at := time.Unix(second, 0)
-			all = append(all, acceptance{Message: int64(i + 1), OwnKey: fmt.Sprint("object", i), At: at, FirstAt: at})
+			all = append(all, acceptance{Message: int64(i + 1), OwnKey: fmt.Sprint("object", i), At: at, BeforeRepair: at})
 		}
 		if got := toResend(1, all); !slices.Equal(got, test.want) {
 			t.Errorf("%s: toResend = %v, want %v", name, got, test.want)
@@ -106,7 +106,7 @@ func TestSiblingsThatAreAcceptedFarApart(t *testing.T) {
 func TestARepairDoesNotRepeatTheCheckout(t *testing.T) {
 	t.Parallel()
 	accepted := func(message int64, key string, second int64) acceptance {
-		return acceptance{Message: message, OwnKey: key, At: time.Unix(second, 0), FirstAt: time.Unix(second, 0)}
+		return acceptance{Message: message, OwnKey: key, At: time.Unix(second, 0), BeforeRepair: time.Unix(second, 0)}
 	}
 	all := []acceptance{accepted(1, "in_1", 16), accepted(2, "in_1", 11), accepted(3, "cs_1", 10)}
 	if got := toResend(1, all); !slices.Equal(got, []int64{2}) {
@@ -115,5 +115,30 @@ func TestARepairDoesNotRepeatTheCheckout(t *testing.T) {
 	all[1].At = time.Unix(600, 0)
 	if got := slices.Concat(toResend(1, all), toResend(2, all[1:])); got != nil {
 		t.Errorf("after the replay, toResend = %v, want nothing", got)
+	}
+}
+
+func TestARepairLeavesOutWhatWouldHarm(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		order           string
+		erased, sibling int64
+		want            []int64
+	}{
+		"the newest state came last":        {order: "3@2 1@1 2@3"},
+		"the provider has sent 3 late":      {order: "2@3 3@2 1@1", want: []int64{2}},
+		"3 is about another object":         {order: "2@3 3@2 1@1", sibling: 3, want: []int64{2, 3}},
+		"an erased message came last":       {order: "2 1 3", erased: 3},
+		"the erased one was overwritten":    {order: "2 3 1", erased: 3, want: []int64{3}},
+		"a later one follows the erased":    {order: "2 3 4 1", erased: 3, want: []int64{4}},
+		"the later one has been sent again": {order: "2 3 1 4", erased: 3},
+	} {
+		all := slices.SortedFunc(slices.Values(accepted(test.order)), byNumber)
+		for i, a := range all {
+			all[i].IsErased, all[i].OwnKey = a.Message == test.erased, fmt.Sprint(a.Message == test.sibling)
+		}
+		if got := toResend(1, withoutHarmful(all)); !slices.Equal(got, test.want) {
+			t.Errorf("%s: after %s, toResend = %v, want %v", name, test.order, got, test.want)
+		}
 	}
 }

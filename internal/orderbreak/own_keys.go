@@ -32,10 +32,12 @@ SELECT m.id, m.content_type, m.headers, m.body
 FROM unnest(@ids::bigint[], @received::timestamptz[]) AS g (id, received_at)
 CROSS JOIN LATERAL (SELECT * FROM inbox_message WHERE id = g.id AND received_at = g.received_at LIMIT 1) AS m`
 
-// addOwnKeys sets the own keys of the messages that are close in time to another.
+// addOwnKeys sets the own keys of the messages that are close in time to another, or swapped with it.
 func addOwnKeys(ctx context.Context, conn pg.Conn, ownKey func(*inbox.Message) string, all []acceptance) error {
 	wanted := slices.DeleteFunc(slices.Clone(all), func(a acceptance) bool {
-		return !slices.ContainsFunc(all, func(b acceptance) bool { return a.Message != b.Message && areTogether(a, b) })
+		return !slices.ContainsFunc(all, func(b acceptance) bool {
+			return a.Message != b.Message && (areTogether(a, b) || wereSentSwapped(a, b))
+		})
 	})
 	if ownKey == nil || len(wanted) == 0 {
 		return nil

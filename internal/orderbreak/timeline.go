@@ -15,7 +15,7 @@ const (
 	// ofKey has the messages n with the key of the message m. Its callers give a range on (ordering_key, id), so that
 	// only the index of ordering keys provides the order. A message without a tenant may be any tenant's.
 	ofKey = `
-        SELECT id, received_at, event_time FROM inbox_message AS n
+        SELECT id, received_at, event_time, message_type FROM inbox_message AS n
         WHERE n.source_id + 0 = m.source_id AND (nullif(n.tenant, '') <> nullif(m.tenant, '')) IS NOT TRUE AND `
 	afterM = `(n.ordering_key, n.id) > (m.ordering_key, m.id) AND n.ordering_key <= m.ordering_key`
 

@@ -90,3 +90,19 @@ func testALateCheckout(t *testing.T, from, to time.Duration) {
 		}
 	}
 }
+
+// TestAnOldBadEventDelaysNoSibling: after hours, the wait for its pause would exceed the longest backoff by far.
+func TestAnOldBadEventDelaysNoSibling(t *testing.T) {
+	t.Parallel()
+	for seed := *firstSeed; seed < *firstSeed+runsPerApp; seed++ {
+		s := &scenario{random: rand.New(rand.NewPCG(seed, 7)), passAfter: soon}
+		parent := &event{at: s.between(3*time.Hour, 270*time.Minute), version: 3, kind: "created"}
+		good := &event{at: time.Second, version: 1, parent: parent}
+		s.events = []*event{{kind: "paid", bad: 500}, good, {at: 2 * time.Second, version: 2, kind: "closed"}, parent}
+		w := newWorld(s, seed)
+		if o := w.runInboxd(); o.missing > 0 || w.began[good]-parent.at > 75*time.Minute {
+			t.Errorf("seed %d: %d are missing, and the event came %s after its parent", seed, o.missing,
+				w.began[good]-parent.at)
+		}
+	}
+}

@@ -150,7 +150,7 @@ func runJob(
 		writeSearched(c.Err, plan.Searched)
 		HintLate(c, plan.Late)
 		if mayBreakOrder(job) {
-			hintOrder(ctx, c, api, plannedHandlers(plan))
+			HintOrder(ctx, c, api, plannedHandlers(plan))
 		}
 		explainEmptySelection(c, job, plan)
 		hintLeftOut(c, job, plan.FailedHandlers)
@@ -163,7 +163,7 @@ func runJob(
 	leftOut, late := created.FailedHandlers, created.Late // only this response has them
 	HintLate(c, late)
 	if mayBreakOrder(job) {
-		hintOrder(ctx, c, api, possibleHandlers(job))
+		HintOrder(ctx, c, api, possibleHandlers(job))
 	}
 	defer hintLeftOut(c, job, leftOut)
 	if !flags.Detach {

@@ -88,7 +88,7 @@ func (cmd *ReplayCommand) Run(ctx context.Context, c *cli.IO) error {
 	if err != nil {
 		return err
 	}
-	hintOrder(ctx, c, api, handlersOf(found.Deliveries))
+	HintOrder(ctx, c, api, handlersOf(found.Deliveries))
 	defer hintFailedHandlers(c, found.FailedHandlers, found.Deliveries)
 	if cmd.Wait {
 		found.Deliveries, err = cmd.awaitDeliveries(ctx, c, api, found.Deliveries)

@@ -116,7 +116,7 @@ func (cmd *ReplayCommand) runFailedMessage(ctx context.Context, c *cli.IO) error
 		return cli.ExitError(cli.ExitConflict)
 	}
 	HintLate(c, countLate(replayed.Deliveries))
-	hintOrder(ctx, c, api, handlersOf(replayed.Deliveries))
+	HintOrder(ctx, c, api, handlersOf(replayed.Deliveries))
 	var failure error
 	if !cmd.DryRun {
 		// A delivery whose scheduled retry has just started isn't retried, so --wait reports that attempt.

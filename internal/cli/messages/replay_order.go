@@ -10,8 +10,8 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 )
 
-// hintOrder warns if one of the handlers that get a replay keeps order. The name "*" means any handler.
-func hintOrder(ctx context.Context, c *cli.IO, api *client.Client, names []string) {
+// HintOrder warns if one of the handlers that get a replay keeps order. The name "*" means any handler.
+func HintOrder(ctx context.Context, c *cli.IO, api *client.Client, names []string) {
 	if len(names) == 0 {
 		return
 	}

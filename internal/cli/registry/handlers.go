@@ -317,41 +317,20 @@ func (cmd *handlersResume) Validate() error {
 }
 
 func (cmd *handlersResume) Run(ctx context.Context, c *cli.IO) error {
+	var job *client.Job
 	err := cmd.run(c, func(api *client.Client) (*http.Response, error) {
+		if cmd.Retry {
+			job = cmd.retryWhilePaused(ctx, c, api, cmd.Reason)
+		}
 		return api.ResumeHandler(ctx, cmd.Name, client.Reason{Reason: cmd.Reason})
 	})
 	if err != nil {
 		return err
 	}
+	if job != nil {
+		return cmd.awaitRetry(ctx, c, cmd.retryFlag, *job)
+	}
 	return cmd.retryFailed(ctx, c, cmd.retryFlag, cmd.Reason)
-}
-
-// retryFlag is for commands after which a handler may accept deliveries that failed before.
-type retryFlag struct {
-	Retry bool `help:"Also retry the handler's failed and parked deliveries immediately."`
-	messages.WaitFlags
-}
-
-// retryFailed retries the handler's failed deliveries if --retry is set. Otherwise, if there are any, it prints the
-// command that retries them.
-func (cmd *handlerCommand) retryFailed(ctx context.Context, c *cli.IO, flag retryFlag, reason *string) error {
-	api, err := cmd.Connect()
-	if err != nil {
-		return err
-	}
-	if !flag.Retry {
-		messages.HintFailed(ctx, c, api, client.JobFilter{Handler: &cmd.Name})
-		return nil
-	}
-	job, err := client.Read[client.Job](api.CreateJob(ctx, client.NewJob{
-		Action: client.NewJobActionRetry, Filter: client.JobFilter{Handler: &cmd.Name, Failed: &flag.Retry}, Reason: reason,
-	}))
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(c.Err, "Job %s retries its failed and parked deliveries: inboxd jobs get %[1]s\n", job.ID)
-	messages.HintLate(c, job.Late)
-	return flag.AwaitJob(ctx, c, job, messages.JobReader(ctx, api, job.ID))
 }
 
 type handlersPing struct {

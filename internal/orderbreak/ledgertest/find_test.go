@@ -46,7 +46,7 @@ func (l *ledger) must(_ any, err error) {
 // store stores a message for each of the ordering keys.
 func (l *ledger) store(keys string) {
 	var batch []inbox.Message
-	for _, key := range strings.Fields(keys) {
+	for key := range strings.FieldsSeq(keys) {
 		l.stored++
 		batch = append(batch, l.Ordered(fmt.Sprint(l.stored), key))
 	}
@@ -233,15 +233,39 @@ func TestAReplayOfAWholeHistory(t *testing.T) {
 	})
 }
 
-func TestAJobIsReportedWhenItHasLeftOutTheNewerMessage(t *testing.T) {
-	l := newLedger(t)
-	l.deliver("a a b b b")
-	job := l.startReplay(1, 3, 4, 5)
-	l.step(job)
-	l.step(job)
-	if l.want("note [2]"); l.ReadJob(t, job).Status != inbox.JobRunning {
-		t.Error("the job has ended too early for this test")
+// TestASlowReplayOfAPart is reported while it runs, so that the operator can cancel it.
+func TestASlowReplayOfAPart(t *testing.T) {
+	for name, test := range map[string]struct {
+		filter inbox.Filter
+		steps  int
+	}{
+		"by numbers":    {inbox.Filter{Messages: []int64{1, 2, 4}}, 1},
+		"by type":       {inbox.Filter{MessageType: "creat*"}, 1},
+		"by another id": {inbox.Filter{BizKey: "old"}, 3}, // when it has passed the newer message
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLedger(t)
+			l.deliver("a b a c d")
+			l.Exec(t, `UPDATE inbox_message SET message_type = 'created', biz_key = 'old' WHERE id <> 3`)
+			test.filter.HandlerID, test.filter.Status = l.HandlerID, inbox.Done
+			job := l.MustCreateJob(t, inbox.Job{Action: inbox.JobReplay, Filter: test.filter}).ID
+			for range test.steps {
+				l.step(job)
+			}
+			if l.want("note [3]"); l.ReadJob(t, job).Status != inbox.JobRunning {
+				t.Error("the job has ended too early for this test")
+			}
+		})
 	}
+}
+
+func TestAnErasedMessageIsNotOverwritten(t *testing.T) {
+	l := newLedger(t)
+	l.retry(l.parkAndOvertake("a"))
+	l.deliver("a")
+	l.want("incident [2 3]")
+	l.must(l.EraseMessage(t.Context(), storetest.Operator, 3, false))
+	l.wantNoSuspect()
 }
 
 // TestAnOutcomeThatCommitsLate: a function's outcome has the time at which its transaction began.
