@@ -30,7 +30,8 @@ func (e *examination) uncheckedAnswers(j *Judge, within *inbox.Reach) {
 			fmt.Sprintf("The handler %s takes every 200 for a success, but the provider of the source %s reads the "+
 				"answer's body", h.Name, withRule[at].Name),
 			"If the app reports a failure there, the delivery is DONE and isn't retried. The command turns on the "+
-				"provider's rule. "+advisor.RequiredAnswer(withRule[at]),
+				"provider's rule. "+advisor.RequiredAnswer(withRule[at])+" An app that does its work but answers otherwise "+
+				"would repeat that work.",
 			"inboxd handlers change "+h.Name+" --check-answer",
 		).Handler = h.Name
 	}

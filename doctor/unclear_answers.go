@@ -12,7 +12,7 @@ var (
 	// wrongBody matches the error of a 200 that lacked the answer which its provider requires.
 	wrongBody = regexp.MustCompile(`^(?:` + tooOld + `)?answered 200 with (.+?); the provider expects (.+)`)
 	// failureWord matches the description of a body that says by itself that the app has failed.
-	failureWord = regexp.MustCompile(`(?i)\b(fail|err|false|fatal|exception|invalid|reject|retry|unsuccess)`)
+	failureWord = regexp.MustCompile(`(?i)fail|\b(err|false|fatal|exception|invalid|reject|retry|unsuccess)`)
 )
 
 // isUnclear reports whether a failure is a 200 whose body is neither the provider's success nor a stated failure.
@@ -21,7 +21,21 @@ func isUnclear(failure string) bool {
 	return parts != nil && !failureWord.MatchString(parts[1]) && !strings.HasPrefix(parts[2], "an answer without that")
 }
 
-// askAboutAnswers advises on a handler that has failed only because of its answers' bodies, and reports whether it did.
+// mayReportFailures reports whether an app has stated a failure with 200, or has given different answers. One of those
+// may then mean a failure, in any language.
+func mayReportFailures(failures []string) bool {
+	answers := map[string]bool{}
+	for _, failure := range failures {
+		if isUnclear(failure) {
+			answers[wrongBody.FindStringSubmatch(failure)[1]] = true
+		} else if failure != "" {
+			return true
+		}
+	}
+	return len(answers) > 1
+}
+
+// askAboutAnswers advises on a handler that mostly fails because of its answers' bodies, and reports whether it did.
 // quoted is the failure that the finding shows, and sample has the errors of the other deliveries that it is about.
 //
 // Only the operator can know whether the app has done its work. Each case has a command that does harm in the other,
@@ -30,20 +44,18 @@ func (f finding) askAboutAnswers(h *inbox.Handler, m *handlerVitals, quoted stri
 	if quoted != "" {
 		sample = append(slices.Clip(sample), quoted)
 	}
-	hasOtherCause := func(failure string) bool { return !wrongBody.MatchString(failure) }
-	if slices.ContainsFunc(sample, hasOtherCause) || !slices.ContainsFunc(sample, isUnclear) {
+	if quoted != "" && !wrongBody.MatchString(quoted) || !slices.ContainsFunc(sample, isUnclear) {
 		return false
 	}
 	failures := "--handler " + h.Name + " --last-response-status 200"
-	f.Effect = strings.TrimSpace(f.Effect + " What does the app mean by its answer? Only the body has made these " +
-		"attempts fail, so look in the app whether it has handled the events. If it has failed, fix it and run " +
-		"`" + retryAll(h.Name).Command + "`. If it has done its work, each retry or replay repeats that work.")
-	statesFailure := func(failure string) bool { return failure != "" && !isUnclear(failure) }
+	f.Effect = strings.TrimSpace(f.Effect + " What does the app mean by its answer? Only the body has made the attempts " +
+		"with the status 200 fail, so look in the app whether it has handled those events. If it has failed, fix it " +
+		"and run `" + retryAll(h.Name).Command + "`. If it has done its work, each retry or replay repeats that work.")
 	markDone := "mark the events that it has handled with `inboxd deliveries done " + failures + "`."
 	switch {
-	case slices.ContainsFunc(slices.Concat(sample, m.errors.Failed, m.errors.Parked), statesFailure):
-		f.Effect += " The app also reports real failures with 200, so make it answer a success as the provider " +
-			"expects. Mark each event that it has handled with `inboxd deliveries done ID`."
+	case mayReportFailures(slices.Concat(sample, m.errors.Failed, m.errors.Parked)):
+		f.Effect += " Some of its answers with 200 may be real failures, so make it answer a success as the " +
+			"provider expects. Mark each event that it has handled with `inboxd deliveries done ID`."
 	case h.CheckAnswer:
 		f.Effect += " In that case, make it answer as the provider expects. Only if it never reports a failure with " +
 			"200, you can instead run `inboxd handlers change " + h.Name + " --check-answer=false`. Every 200 is then " +

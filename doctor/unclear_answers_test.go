@@ -43,6 +43,7 @@ func TestStatedFailureKeepsTheCheck(t *testing.T) {
 	t.Parallel()
 	for _, failure := range []string{
 		answeredWith("the text fail"), answeredWith(`the text "FAILURE"`), answeredWith("20 bytes that begin with error"),
+		answeredWith("the text verify_fail"), answeredWith("6 bytes of other text, with a word for failure"),
 		answeredWith("the result false"), answeredWith("XML whose Head is ERR"),
 		"answered 200 with a body in which {trim:body} is no; the provider expects an answer without that",
 		"answered 200 with an inbox-result other than done, retry and permanent",
@@ -61,14 +62,16 @@ func TestStatedFailureKeepsTheCheck(t *testing.T) {
 
 func TestUnclearAnswerBesideOthers(t *testing.T) {
 	t.Parallel()
-	ok, fail := answeredWith("the text ok"), answeredWith("the text fail")
+	ok, fail, other := answeredWith("the text ok"), answeredWith("the text fail"), answeredWith("6 bytes of other text")
 	for name, c := range map[string]struct {
 		quoted     string
 		errors     tally.Errors
 		unchecked  bool
 		says, omit string
 	}{
-		"another status":       {ok, tally.Errors{Failed: []string{ok, ""}}, false, "you fix the handler", "--check-answer"},
+		"another status":       {"answered 500", tally.Errors{Failed: []string{ok, ""}}, false, "you fix", "--check-answer"},
+		"a rare other status":  {ok, tally.Errors{Failed: []string{ok, ""}}, false, turnOff, "you fix the handler"},
+		"two answers":          {ok, tally.Errors{Failed: []string{ok, other}}, false, "done ID", "--check-answer"},
 		"an older cause":       {ok, tally.Errors{Failed: []string{ok}, Parked: []string{""}}, false, turnOff, "you fix"},
 		"a failure too":        {ok, tally.Errors{Failed: []string{ok, fail}}, false, "done ID", "--check-answer"},
 		"the failure is shown": {fail, tally.Errors{Failed: []string{ok, fail}}, false, "done ID", "--check-answer"},

@@ -86,6 +86,9 @@ func (a *answerRule) Judge(r *resign.Request, answer []byte) *resign.WrongAnswer
 	var wrong resign.WrongAnswer
 	if !meets(&Request{Body: answer}, a.accepted) && meets(&Request{Header: r.Header, Body: r.Body}, a.acceptedFor) {
 		wrong.Expected, wrong.Got = a.acceptedText, a.describe(answer)
+		if saysFail.Match(answer) && !saysFail.MatchString(wrong.Got) {
+			wrong.Got += ", with a word for failure"
+		}
 	}
 	if len(a.failed) > 0 && meets(&Request{Body: answer}, a.failed) {
 		wrong.Got = a.failedText
@@ -107,6 +110,10 @@ func meets(r *Request, conditions []requirement) bool {
 
 // firstWord matches a word or a short code, with its brackets or quotes, but no id and no email address.
 var firstWord = regexp.MustCompile(`^(["'\[<!?]{0,2}(?:[A-Za-z_]{1,20}|-?\d{1,4})["'\]>]{0,2})(?:$|[\s:,;!<]|\.$)`)
+
+// saysFail matches the usual word for a failure in English and in Chinese, which JSON may have escaped. A description
+// omits most of an answer, but doctor must know that the app reports failures with 200.
+var saysFail = regexp.MustCompile(`(?i)fail|\x{5931}\x{8d25}|\\u5931\\u8d25`)
 
 // describe says what an answer has instead of the accepted one.
 func (a *answerRule) describe(answer []byte) string {

@@ -200,6 +200,7 @@ func TestVariantThatSplitsRequests(t *testing.T) {
 	}
 	i.Expect(t, 0, "handlers create picky --as-provider --expression has(body.Body)"+to)
 	i.Expect(t, 0, advised, "each item", "for the handlers ledger, picky.")
+	i.Expect(t, 1, "doctor --production", "If the app was written for inboxd, accept this finding instead")
 	i.Expect(t, 0, "sources change sf --variant url-token", "a whole request", "for the handlers ledger, picky.")
 	i.Expect(t, 0, "handlers delete picky")
 	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "sf.yaml", "sources: [{name: sf, provider: sf-express, secrets: ['***'], "+

@@ -212,6 +212,15 @@ func asProvider(source *inbox.Source, scheme resign.Scheme) []Choice {
 		c.cost = "An app that verifies the signature of " + source.Provider + " may refuse retries, replays and fetched " +
 			"events. An app that verifies inboxd's signature doesn't need this."
 	}
+	const forInboxd = " If the app was written for inboxd, accept this finding instead, because the setting changes "
+	switch {
+	case c.cost == "":
+	case scheme.Splits:
+		c.cost += forInboxd + "the body from one item to the provider's whole form. It could then miss every event " +
+			"without an error."
+	case source.KeepPath:
+		c.cost += forInboxd + "the path of its requests."
+	}
 	c.handlerLacks = func(h *inbox.Handler) bool {
 		if scheme.Kind == resign.PlainSecret && (!h.Credentials.Empty() || !slices.Contains(h.Sources, source.Name)) {
 			return false // the setting wouldn't give it the secret

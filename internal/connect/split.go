@@ -54,9 +54,9 @@ func SplitWarnings(
 			return nil
 		}
 	}
-	return []string{"The source " + after.Name + " now stores " + form + ". That changes the body for " + whom +
-		". An app, expression or transform that expects the old body may miss events without an error. Adapt it, or " +
-		"undo this change."}
+	return []string{"With this change, the source " + after.Name + " stores " + form + ". That changes the body for " +
+		whom + ". An app, expression or transform that expects the old body may miss events without an error. " +
+		"Adapt it, or keep the old setting."}
 }
 
 // nameHandlers returns "" if there are none.

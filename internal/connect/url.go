@@ -36,7 +36,7 @@ func (p *Plan) URLAdvice() string {
 		advice += " If the app adds an id to the path, that works only with --keep-path."
 	}
 	if name := p.scheme.Parameter; name != "" {
-		advice += " An app that appends to the whole URL needs a path token instead of ?" + name + "=."
+		advice += " Each request needs ?" + name + "= at its end, so a proxy must add it, and the app must append nothing."
 	}
 	return advice
 }

@@ -14,7 +14,17 @@ import (
 
 // errorsOfSample collects the errors of all rows, as tally.Errors describes them.
 const errorsOfSample = `
-array_agg(CASE WHEN last_response_status = 200 THEN coalesce(last_error, '') ELSE '' END) OVER () AS errors`
+array_agg(CASE WHEN last_response_status = 200 THEN coalesce(last_error, '') ELSE '' END) OVER () AS errors,
+array_agg(id) FILTER (WHERE last_response_status = 200) OVER () AS answered_200`
+
+// errorsOfF adds the errors of those deliveries' earlier attempts, because an app may fail only now and then.
+const errorsOfF = `ARRAY(
+    SELECT unnest(f.errors)
+    UNION
+    SELECT a.error FROM unnest(f.answered_200) AS d (id) CROSS JOIN LATERAL (
+        SELECT error FROM attempt
+        WHERE (id, handler_id) = (d.id, h.id) AND response_status = 200 OFFSET 0
+    ) AS a)`
 
 // readLatestFailures checks a few deliveries of each handler. Those that are due last have usually failed most
 // recently. Of those, it takes one with the most frequent answer, because a single Retry-After can be due last.
@@ -23,7 +33,7 @@ SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time, f.source_i
        coalesce((SELECT min(a.finished_at) - f.received_at FROM attempt AS a
                  WHERE (a.id, a.handler_id) = (f.id, h.id) AND a.finished_at >= f.received_at
                    AND a.response_status = ANY (@refusals) AND strpos(f.last_error, a.error) > 0), '0'),
-       f.id, f.received_at, coalesce(f.last_response_status, 0), ARRAY(SELECT DISTINCT unnest(f.errors))
+       f.id, f.received_at, coalesce(f.last_response_status, 0), ` + errorsOfF + `
 FROM handler AS h
 CROSS JOIN LATERAL (
     (SELECT id, status, last_error, max(next_retry_time) OVER () AS next_retry_time, source_id, received_at,

@@ -160,4 +160,8 @@ func TestSampledErrors(t *testing.T) {
 	if !slices.Equal(got.Failed, []string{"", "fail", "ok"}) || !slices.Equal(got.Parked, []string{"no", "yes"}) {
 		t.Errorf("Errors = %q, want each error of a 200 once, and an empty one for the 500", got)
 	}
+	f.Exec(t, `UPDATE delivery SET last_error = 'ok' WHERE last_error = 'fail'`)
+	if got = f.vitals(t, nil).Counts.Errors[claims[0].Handler]; !slices.Contains(got.Failed, "fail") {
+		t.Errorf("Errors = %q, want the earlier attempt's error too", got)
+	}
 }
