@@ -83,6 +83,7 @@ func (v *verdict) rejectedTypes(h *inbox.Handler, types tally.Types, sources []*
 	if len(unwanted) == 0 {
 		return
 	}
+	slices.Sort(unwanted) // otherwise the commands would change with the counts of failures
 	list := quotedList(unwanted)
 	f := v.advise(severityNote, "types_rejected",
 		"The handler "+h.Name+" accepts other messages, but has rejected all of these types: "+list,
