@@ -272,7 +272,7 @@ func (g *Gateway) openLeader(context.Context) error {
 	}
 	g.components = append(g.components, upkeep.Run, func(ctx context.Context) error {
 		periodic.Lead(ctx, log, lead.Leading, nil, g.laneKeeper.Task(), refused.Task(), asprovider.Task(db.Pool()),
-			orderbreak.Task(g.leaderDB.Pool(), g.catalog, g.snapshots.Current),
+			orderbreak.Task(g.adminDB.Pool(), g.catalog, g.snapshots.Current),
 			(&delivery.Reviewer{Pool: g.leaderDB.Pool()}).Task(g.snapshots.Current, g.wakeProcessors))
 		return nil
 	})
