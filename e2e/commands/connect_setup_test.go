@@ -47,7 +47,7 @@ func TestConnectSaysWhoGivesTheURL(t *testing.T) {
 		{"payu --name d --variant europe", "only if the app has a separate setting", "?token="},
 		{"cashfree", "let its proxy pass", "?token="},
 		{"cashfree --name e", "getallheaders()", "Enter this URL in your app"},
-		{"mollie --name f --variant classic-token", "needs a path token", "at the provider"},
+		{"mollie --name f --variant classic-token", "a proxy must add it", "at the provider"},
 		{"ups-track-alert", "--variant bearer-updates", "at the provider"},
 		{"ups-track-alert --name g --variant bearer-updates", "at the provider", "version 1"},
 		{"mollie --name c", "endpoint at the provider", "--keep-path"},
