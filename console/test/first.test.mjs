@@ -202,6 +202,9 @@ test('refused requests are explained, and accepted once the secret is right', as
     headers,
     body: JSON.stringify({ id: hostile, url: 'javascript:alert(1)' })
   })
+  // Refused requests are stored a moment later, and the first row must be the last of them.
+  await until(async () => (await inboxd.call('GET', '/quarantine')).items.length === 4)
+  await page.reload()
 
   const group = page.getByRole('region', { name: 'Signed with another secret, shop' })
   await group.getByRole('button', { name: 'Verify again' }).click()
