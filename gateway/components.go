@@ -131,8 +131,8 @@ func (g *Gateway) openReadiness(ctx context.Context) error {
 	g.readiness = &readiness{db: db, snapshots: g.snapshots, log: g.cfg.Log, reporter: g.reporter}
 	_, g.readiness.logins = dberr.WithLogins(ctx)
 	g.readiness.awaitsKey = func() bool { return g.cfg.Settings.keyFileError() != nil && !g.keyFile.needed.Load() }
-	g.readiness.canSpool = g.canSpool
-	g.readiness.isSpooling = func() bool { return g.canSpool() && g.spool.DatabaseDown() }
+	g.readiness.canSpool = func() bool { return g.canSpool() && !g.otherReceives.Load() }
+	g.readiness.isSpooling = func() bool { return g.readiness.canSpool() && g.spool.DatabaseDown() }
 	g.readiness.metric = meter.Gauge(g.registry, "inboxd_ready",
 		"1 if this instance is ready, as reported by /readyz; otherwise 0. Updated every 5 s.")
 	g.tasks = append(g.tasks, periodic.Task{Name: "readiness", Every: readyInterval, Do: g.readiness.check})
@@ -298,7 +298,7 @@ func (g *Gateway) openIngest(context.Context) error {
 	if g.hasRole("processor") && g.cfg.Store == nil {
 		express = g.processor.Express
 	}
-	var snapshots ingest.Snapshots = g.snapshots
+	var snapshots ingest.Snapshots = g.gatedSnapshots()
 	if g.spool != nil {
 		snapshots = g.sourcesCopy
 	}

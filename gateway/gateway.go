@@ -26,6 +26,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/spool"
 	"github.com/inboxd/inboxd/postgres"
@@ -76,6 +77,9 @@ type Gateway struct {
 	readiness *readiness
 	active    atomic.Bool // the database is known not to be a held copy; it is never reset
 
+	gate          *startgate.Gate // nil unless inboxd serve migrates or applies a file
+	otherReceives atomic.Bool     // see watchOthers
+
 	scrapeTokens *scrapeTokens
 	keyFile      missingKeyFile
 
@@ -122,7 +126,7 @@ func New(ctx context.Context, cfg Config) (_ *Gateway, err error) {
 	if cfg.Settings.ReadOnly {
 		cfg.Settings.Roles = []string{"admin"}
 	}
-	g := &Gateway{cfg: cfg, owner: newOwner(), registry: prometheus.NewRegistry()}
+	g := &Gateway{cfg: cfg, owner: newOwner(), registry: prometheus.NewRegistry(), gate: startgate.Of(ctx)}
 	defer func() {
 		if err != nil {
 			g.Close()
@@ -164,16 +168,12 @@ func (g *Gateway) Run(ctx context.Context) error {
 	if err := g.settleKeyFile(ctx); err != nil && !errors.Is(err, inbox.ErrUnavailable) {
 		return err
 	}
-	if err := g.firstRefresh(ctx); isWrongName(err) {
-		return err
-	} else if err != nil {
-		g.cfg.Log.Warn().Err(err).Msg("the database can't be read yet")
-	} else {
-		_, _ = g.checkHold(ctx) // awaitActive tries again
-	}
 	g.logFolderWarnings()
-	g.logSecretWarnings(ctx)
-	g.logDatabaseWarnings(ctx)
+	if g.gate.Closed() {
+		g.beginBehindGate(ctx)
+	} else if err := g.readDatabase(ctx); err != nil {
+		return err
+	}
 	ctx = g.results.Attach(ctx)
 	defer g.report(ctx)()
 	group, ctx := errgroup.WithContext(ctx)
@@ -190,6 +190,21 @@ func (g *Gateway) Run(ctx context.Context) error {
 	err := group.Wait()
 	g.cfg.Log.Info().Msg("stopped")
 	return err
+}
+
+// readDatabase reads what an instance needs for its work, and logs its warnings. It fails only if the database belongs
+// to another installation.
+func (g *Gateway) readDatabase(ctx context.Context) error {
+	if err := g.firstRefresh(ctx); isWrongName(err) {
+		return err
+	} else if err != nil {
+		g.cfg.Log.Warn().Err(err).Msg("the database can't be read yet")
+	} else {
+		_, _ = g.checkHold(ctx) // awaitActive tries again
+	}
+	g.logSecretWarnings(ctx)
+	g.logDatabaseWarnings(ctx)
+	return nil
 }
 
 // firstRefresh reads the sources and handlers. An instance that can spool doesn't wait long for a database that hangs.

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/inboxd/inboxd/internal/copyhold"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
@@ -65,7 +67,7 @@ func (g *Gateway) awaitActive(ctx context.Context) {
 			}
 			err = g.decideRestore(ctx, deadline)
 		}
-		if err != nil {
+		if err != nil && !errors.Is(err, startgate.ErrClosed) {
 			warn(err, "nothing is sent until the database can be read")
 		}
 		if !periodic.Sleep(ctx, holdCheckEvery) {

@@ -15,6 +15,7 @@ import (
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/meter"
+	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -122,6 +123,8 @@ func (h *readiness) probe(notes func() []string) http.Handler {
 				text += "\nit refuses this instance's password, role or database name"
 			}
 			switch unable := errors.Is(err, errUnable); {
+			case errors.Is(err, startgate.ErrClosed):
+				text = startgate.ErrClosed.Error()
 			case errors.Is(err, errDraining), errors.Is(err, errNoKey), unable && notes != nil:
 				text = err.Error()
 			case unable:

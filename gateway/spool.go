@@ -17,7 +17,6 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/spool"
-	"github.com/inboxd/inboxd/postgres"
 )
 
 const defaultSpoolSize = 10 << 30
@@ -64,7 +63,8 @@ func (g *Gateway) openSpool(ctx context.Context) error {
 	}
 	files := spool.Files{Store: store, Keys: keys}
 	g.spool = spool.New(spool.Config{
-		Files: files, MaxBytes: size, Database: &spool.DB{Watched: probed, Shared: g.db, URL: g.cfg.DatabaseURL},
+		Files: files, MaxBytes: size,
+		Database: gatedSpoolDB{&spool.DB{Watched: probed, Shared: g.db, URL: g.cfg.DatabaseURL}, g.gate},
 		// Without its key, the instance would set all files aside as unreadable, and they would lose their order.
 		Unable: func() error { return errors.Join(settings.keyFileError(), g.reporter.Unable()) },
 		Owner:  g.owner, Registerer: g.registry, Logger: g.cfg.Log,
@@ -77,7 +77,7 @@ func (g *Gateway) openSpool(ctx context.Context) error {
 			g.reporter.Note(health.TaskSpoolOrder, began, unfit)
 		},
 	})
-	g.sourcesCopy = &sourcesCopy{Snapshots: g.snapshots, gateway: g, files: files}
+	g.sourcesCopy = &sourcesCopy{gatedSnapshots: g.gatedSnapshots(), gateway: g, files: files}
 	g.tasks = append(g.tasks,
 		periodic.Task{Name: "spool_sources", Every: copyCheckEvery, Timeout: copyTimeout, Do: g.sourcesCopy.update})
 	if folder, ok := store.(blob.Folder); ok {
@@ -110,7 +110,7 @@ const (
 // sourcesCopy keeps the spool's copy of the sources current. It offers that copy to ingest until the instance has read
 // the sources from the database.
 type sourcesCopy struct {
-	*postgres.Snapshots
+	gatedSnapshots
 	gateway *Gateway
 	files   spool.Files
 
@@ -121,7 +121,7 @@ type sourcesCopy struct {
 }
 
 func (c *sourcesCopy) Current() *inbox.Snapshot {
-	current := c.Snapshots.Current()
+	current := c.gatedSnapshots.Current()
 	if current.Version != 0 {
 		return current
 	}

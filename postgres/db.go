@@ -17,6 +17,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/internal/lib/poolshare"
+	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/sourcekeys"
 )
@@ -96,7 +97,11 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 	}
 	cfg.BeforeConnect = db.beforeConnect
 	// Not AfterRelease, which returns a connection to the pool too late for its user's next statement.
-	cfg.PrepareConn = db.fitsSessions
+	// The gate is asked after the connection is made, so that an outage still has its own error.
+	gate := startgate.Of(ctx)
+	cfg.PrepareConn = func(ctx context.Context, conn *pgx.Conn) (bool, error) {
+		return db.fitsSessions(conn), gate.Check(ctx)
+	}
 	cfg.ConnConfig.OnNotice = closeIfUnconfirmed
 	for _, option := range options {
 		option(db)

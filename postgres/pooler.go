@@ -28,9 +28,7 @@ const (
 
 // fitsSessions is called before each use of a connection. Behind a pooler, it rejects connections that prepare
 // statements.
-func (db *DB) fitsSessions(_ context.Context, conn *pgx.Conn) (bool, error) {
-	return !db.pooled() || isUnnamed(conn), nil
-}
+func (db *DB) fitsSessions(conn *pgx.Conn) bool { return !db.pooled() || isUnnamed(conn) }
 
 // pooled reports whether sessions are known to be shared.
 func (db *DB) pooled() bool { return sessionKind(db.sessions.Load()) == sessionsShared }

@@ -62,7 +62,7 @@ func (r *Reporter) WatchSlots(slots func() map[int64]int) {
 
 // Note records the result of one try of a task, which began at the time started.
 func (r *Reporter) Note(task string, started time.Time, err error) {
-	if errors.Is(err, context.Canceled) {
+	if errors.Is(err, context.Canceled) || errors.Is(err, periodic.ErrSkipped) {
 		return
 	}
 	r.mu.Lock()

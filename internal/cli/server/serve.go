@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 	"text/tabwriter"
@@ -14,11 +13,11 @@ import (
 
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/gateway"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/apply"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
+	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers"
 )
@@ -39,8 +38,9 @@ func (cmd *ServeCommand) Run(ctx context.Context, c *cli.IO) error {
 		log = log.Hook(zerolog.HookFunc(dropNewKeyAdvice))
 	}
 	ctx, _ = dberr.WithLogins(ctx) // so that readiness learns of a refusal that only isWritable gets
+	gate := startgate.New()
 	// New binds the ports. If they are in use, this fails before the database is changed.
-	g, err := gateway.New(ctx, gateway.Config{
+	g, err := gateway.New(startgate.With(ctx, gate), gateway.Config{
 		DatabaseURL: cmd.DatabaseURL, Settings: cmd.Settings, Version: c.Version, Log: log,
 		Functions: c.Functions, TraceFromEnvironment: true, CreateKeyFile: true, Mistakes: c.Mistakes,
 	})
@@ -52,34 +52,11 @@ func (cmd *ServeCommand) Run(ctx context.Context, c *cli.IO) error {
 	if err != nil {
 		return err
 	}
-	migrated := false
-	prepare := func(ctx context.Context) error {
-		if cmd.MigrateFirst && !migrated {
-			warnings, err := upgradeSchema(ctx, cmd.DatabaseURL, cmd.Catalog)
-			if err != nil {
-				return err
-			}
-			for _, warning := range warnings {
-				log.Warn().Msg(warning)
-			}
-			migrated = true
-		}
-		if file == nil {
-			return nil
-		}
-		return file.ApplyAtStart(ctx, g, cmd.Catalog, log)
+	s := &start{cmd: cmd, gateway: g, gate: gate, log: log}
+	if file != nil {
+		s.apply = func(ctx context.Context) error { return file.ApplyAtStart(ctx, g, cmd.Catalog, log) }
 	}
-	if cmd.Spool != "" && (cmd.MigrateFirst || file != nil) && !isWritable(ctx, cmd.DatabaseURL) {
-		log.Warn().Msg("the database can't be used, so --migrate and --apply wait while requests go to the spool")
-		return runBeforePrepared(ctx, g, cmd.DatabaseURL, prepare)
-	}
-	if err := prepare(ctx); errors.Is(err, inbox.ErrNoSealingKey) {
-		log.Warn().Msg("--apply waits for the key file")
-		return runBeforePrepared(ctx, g, cmd.DatabaseURL, prepare)
-	} else if err != nil {
-		return err
-	}
-	return g.Run(ctx)
+	return s.run(ctx)
 }
 
 // dropNewKeyAdvice drops the gateway's advice to generate a key, which couldn't decrypt the stored secrets.
@@ -100,7 +77,8 @@ type MigrateUp struct{ cli.DatabaseFlags }
 
 // Run applies the pending migrations, and warns of unexpected privileges.
 func (cmd *MigrateUp) Run(ctx context.Context, c *cli.IO) error {
-	warnings, err := upgradeSchema(ctx, cmd.DatabaseURL, providers.Embedded)
+	u := upgrade{url: cmd.DatabaseURL, sheets: providers.Embedded, say: func(wait string) { fmt.Fprintln(c.Err, wait) }}
+	warnings, err := u.run(ctx)
 	if err != nil {
 		return err
 	}

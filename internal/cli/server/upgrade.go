@@ -5,29 +5,43 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/rs/zerolog"
+
 	"github.com/inboxd/inboxd/internal/lib/dberr"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/migrationwait"
 	"github.com/inboxd/inboxd/internal/sourcekeys"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers"
 )
 
-// upgradeSchema applies the pending migrations, and returns what the operator must know while older instances run.
-func upgradeSchema(
-	ctx context.Context, url string, sheets func() (*providers.Catalog, error),
-) (warnings []string, err error) {
-	before, err := appliedSchema(ctx, url)
-	if err != nil {
+// upgrade applies the pending migrations.
+type upgrade struct {
+	url     string
+	sheets  func() (*providers.Catalog, error)
+	say     func(wait string) // gets what a long migration waits for
+	isEmpty func()            // is called if the database has no tables yet; may be nil
+}
+
+// run returns what the operator must know while older instances run.
+func (u upgrade) run(ctx context.Context) (warnings []string, err error) {
+	var before int64
+	if err := u.watch(ctx, func() (err error) { before, err = appliedSchema(ctx, u.url); return err }); err != nil {
 		return nil, err
+	}
+	if before == 0 && u.isEmpty != nil {
+		u.isEmpty()
 	}
 	changed := sourcekeys.ChangedSince(before)
-	if err := postgres.Migrate(ctx, url); err != nil || changed == sourcekeys.Plain {
+	if err := u.watch(ctx, func() error { return postgres.Migrate(ctx, u.url) }); err != nil ||
+		changed == sourcekeys.Plain {
 		return nil, err
 	}
-	catalog, err := sheets()
+	catalog, err := u.sheets()
 	if err != nil {
 		return nil, err
 	}
-	db, err := postgres.Open(ctx, url, 1)
+	db, err := postgres.Open(ctx, u.url, 1)
 	if err != nil {
 		return nil, err
 	}
@@ -38,6 +52,18 @@ func upgradeSchema(
 	}
 	handlers, err := db.Handlers(ctx)
 	return sourcekeys.UpgradeWarnings(changed, catalog, sources, handlers), err
+}
+
+// watch runs a step, and says what it waits for. The watcher connects only if the step takes long, and has disconnected
+// before the next step.
+func (u upgrade) watch(ctx context.Context, step func() error) error {
+	db, err := postgres.Open(ctx, u.url, 1)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	defer periodic.Start(ctx, zerolog.Nop(), migrationwait.Task(db.Pool(), u.say))()
+	return step()
 }
 
 // appliedSchema returns the database's schema version. It closes its connection, because a pooler may have only one

@@ -1,0 +1,158 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/rs/zerolog"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/startgate"
+	"github.com/inboxd/inboxd/postgres"
+)
+
+const (
+	// stepPatience is how long requests wait for the migration, and then for --apply. After that the instance answers
+	// them without the database.
+	stepPatience    = 3 * time.Second
+	writableTimeout = 3 * time.Second
+)
+
+// start does the work of --migrate and --apply, and runs the instance. If that work can't end soon, the instance
+// already runs meanwhile, behind its closed gate.
+type start struct {
+	cmd     *ServeCommand
+	gateway *gateway.Gateway
+	gate    *startgate.Gate
+	apply   func(context.Context) error // nil without --apply
+	log     zerolog.Logger
+
+	serve    func() // lets the instance run; further calls do nothing
+	migrated bool
+	isEmpty  bool // the database had no tables
+}
+
+// run returns when the instance has stopped, or the migration or the file has failed.
+func (s *start) run(ctx context.Context) error {
+	if !s.cmd.MigrateFirst && s.apply == nil {
+		s.gate.Open()
+		return s.gateway.Run(ctx)
+	}
+	serving := make(chan struct{})
+	s.serve = sync.OnceFunc(func() { close(serving) })
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return s.prepare(startgate.WithPass(ctx)) })
+	group.Go(func() error {
+		select {
+		case <-serving:
+			return s.gateway.Run(ctx)
+		case <-ctx.Done():
+			return nil
+		}
+	})
+	return group.Wait()
+}
+
+// prepare repeats the steps while the key file is missing, or while the database is down and the spool makes up for it.
+func (s *start) prepare(ctx context.Context) error {
+	url, mayWait := s.cmd.DatabaseURL, s.cmd.Spool != ""
+	if mayWait && !isWritable(ctx, url) && !s.awaitDatabase(ctx) {
+		return nil
+	}
+	for {
+		err := s.runSteps(ctx)
+		switch {
+		case ctx.Err() != nil:
+			return err
+		case err == nil:
+			s.openGate()
+			return nil
+		case errors.Is(err, inbox.ErrNoSealingKey):
+			// Only an operator can end this wait. The API tells them how, and sources without the key keep working.
+			if s.gate.Closed() {
+				s.log.Warn().Msg("--apply waits for the key file")
+			}
+			s.openGate()
+			if mayWait = true; !awaitWritable(ctx, url) {
+				return nil
+			}
+		case !mayWait || isWritable(ctx, url):
+			return err
+		case !s.awaitDatabase(ctx):
+			return nil
+		}
+	}
+}
+
+func (s *start) openGate() {
+	s.gate.Open()
+	s.serve()
+}
+
+// runSteps migrates the database, unless that is done, and applies the file.
+func (s *start) runSteps(ctx context.Context) error {
+	if s.cmd.MigrateFirst && !s.migrated {
+		if err := s.migrate(ctx); err != nil {
+			return err
+		}
+		s.migrated = true
+	}
+	if s.apply == nil {
+		return nil
+	}
+	if !s.isEmpty {
+		defer time.AfterFunc(stepPatience, s.serve).Stop()
+	}
+	return s.apply(ctx)
+}
+
+func (s *start) migrate(ctx context.Context) error {
+	impatient := time.AfterFunc(stepPatience, s.serve)
+	defer impatient.Stop()
+	warnings, err := upgrade{
+		url: s.cmd.DatabaseURL, sheets: s.cmd.Catalog, say: func(wait string) { s.log.Warn().Msg(wait) },
+		// An empty database has no source whose webhooks could be accepted. Its migrations often take some seconds, and a
+		// script that sets it up expects its first request to wait for them.
+		isEmpty: func() { s.isEmpty = impatient.Stop() },
+	}.run(ctx)
+	for _, warning := range warnings {
+		s.log.Warn().Msg(warning)
+	}
+	return err
+}
+
+// awaitDatabase runs the instance during an outage. It returns false if ctx is done before the outage ends.
+func (s *start) awaitDatabase(ctx context.Context) bool {
+	if s.gate.Closed() {
+		s.log.Warn().Msg("the database can't be used, so --migrate and --apply wait while requests go to the spool")
+	}
+	s.serve()
+	return awaitWritable(ctx, s.cmd.DatabaseURL)
+}
+
+// awaitWritable checks the database after each second. It returns false if ctx is done.
+func awaitWritable(ctx context.Context, url string) bool {
+	for periodic.Sleep(ctx, time.Second) {
+		if isWritable(ctx, url) {
+			return true
+		}
+	}
+	return false
+}
+
+// isWritable reports whether the database is reachable and not read-only. It need not be migrated.
+func isWritable(ctx context.Context, url string) bool {
+	ctx, cancel := context.WithTimeout(ctx, writableTimeout)
+	defer cancel()
+	db, err := postgres.Open(ctx, url, 1)
+	if err != nil {
+		return false
+	}
+	defer db.Close()
+	return db.Writable(ctx) == nil
+}

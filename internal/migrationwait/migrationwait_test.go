@@ -1,0 +1,53 @@
+package migrationwait
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestWatcher shows the watcher two minutes of sessions. The tests in e2e/upgrade try the statement.
+func TestWatcher(t *testing.T) {
+	t.Parallel()
+	migration := func(id any) session { return session{PID: 1, Transaction: fmt.Sprint(id), Application: "inboxd"} }
+	blocker := func(pid int32, id any) session {
+		return session{PID: pid, Blocks: true, Table: "source", Transaction: fmt.Sprint(id)}
+	}
+	for name, c := range map[string]struct {
+		at   func(time.Duration) []session
+		want []string
+	}{
+		"a backup among short transactions": {
+			func(d time.Duration) []session { return []session{migration(d), blocker(2, d), blocker(3, 0)} },
+			[]string{`uses the table source, in the session 3 (application "", user ""); it goes on`},
+		},
+		"one backup after another": {
+			func(d time.Duration) []session { return []session{migration(d), blocker(2+int32(d/time.Minute), 0)} },
+			[]string{"session 2", "session 3"},
+		},
+		"a large index": {
+			func(time.Duration) []session { return []session{migration(0)} },
+			[]string{`it runs in the session 1 (application "inboxd"`},
+		},
+		"only short transactions": {
+			func(d time.Duration) []session { return []session{migration(d), blocker(2, d)} },
+			[]string{"no session was found"},
+		},
+	} {
+		var said []string
+		w := newWatcher(func(text string) { said = append(said, text) })
+		for d := time.Duration(0); d < 2*time.Minute; {
+			d += w.observe(c.at(d), time.Unix(0, 0).Add(d))
+		}
+		if len(said) != len(c.want) {
+			t.Errorf("%s: it said %q, want %q", name, said, c.want)
+			continue
+		}
+		for i, want := range c.want {
+			if !strings.Contains(said[i], want) {
+				t.Errorf("%s: it said %q, want %q", name, said[i], want)
+			}
+		}
+	}
+}
