@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -177,15 +178,20 @@ func TestTextSurvives(t *testing.T) {
 		"", " ", "a b", "yes", "null", "~", "1", "1.0", "1e3", "0x1", "2026-01-01", "1:30", "10s", ".inf", "<<", "=",
 		"http://a/b?c=d&e=***", "a: b", "a #b", `body.a == "b's"`, "line\nline\n", "\ufeffa", "a\u00a0b", "“a”", "a:",
 		"\u2028", "\u0085", "\x1b[0m", "😀", "---", strings.Repeat("word ", 200), "True", "a?b", "a:b",
+		"a\u202eb", `"a"` + "\u2066", "\\\u200b", "a\u00ad", "a\ufeff", "a\U000e0041", "\u061c", "\u009b", "👩\u200d💻",
 	}
 	for r := range rune(utf8.RuneSelf) {
 		texts = append(texts, string(r), "a"+string(r), "a"+string(r)+"b")
 	}
+	invisible := regexp.MustCompile(`[^\n\P{Cc}]|\p{Cf}`)
 	for _, text := range texts {
 		want := map[string]any{"list": []any{text}, "object": map[string]any{text: text}, "empty": []any{}}
 		written, err := configfile.ToYAML([]byte(asJSON(t, want)))
 		if err != nil {
 			t.Fatalf("%q: %v", text, err)
+		}
+		if invisible.Match(written) {
+			t.Errorf("%+q was written with an invisible character: %+q", text, written)
 		}
 		d, err := configfile.Read("-", bytes.NewReader(written))
 		if err != nil || !reflect.DeepEqual(d.Fields, want) {

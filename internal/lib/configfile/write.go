@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
 )
@@ -20,7 +21,21 @@ func ToYAML(document []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("convert JSON to YAML: %w", err)
 	}
-	return yaml.Dump(root, yaml.WithIndent(2), yaml.WithCompactSeqIndent(false), yaml.WithLineWidth(-1))
+	text, err := yaml.Dump(root, yaml.WithIndent(2), yaml.WithCompactSeqIndent(false), yaml.WithLineWidth(-1))
+	return invisible.ReplaceAllFunc(text, escape), err
+}
+
+// invisible matches the characters that the YAML library leaves unescaped, although they hide or reorder text in a
+// terminal or a review. Examples are a zero-width space and a right-to-left override. textNode puts them in double
+// quotes, where an escape has the same value.
+var invisible = regexp.MustCompile(`[\x7f-\x{9f}\p{Cf}\p{Zl}\p{Zp}]`)
+
+func escape(character []byte) []byte {
+	r, _ := utf8.DecodeRune(character)
+	if r > 0xffff {
+		return fmt.Appendf(nil, `\U%08X`, r)
+	}
+	return fmt.Appendf(nil, `\u%04X`, r)
 }
 
 // maxInlineList is the most characters that a list's items may have together to be written on one line.
