@@ -63,7 +63,7 @@ func readConfiguration(path, owner string) (*configuration, error) {
 	lists := map[string]*[]json.RawMessage{"sources": &f.request.Sources, "handlers": &f.request.Handlers}
 	types := fieldTypes(reflect.TypeFor[fileShape]())
 	for _, name := range slices.Sorted(maps.Keys(document.Fields)) {
-		items, isList := unquoteNumbers(document.Fields[name], types[name]).([]any)
+		items, isList := unquote(document.Fields[name], types[name]).([]any)
 		text, _ := document.Fields[name].(string)
 		switch {
 		case name == "owner" && text == "":

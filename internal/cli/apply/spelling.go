@@ -18,9 +18,9 @@ import (
 // decimal has no leading zeros, because YAML may read 010 as 8. Helm writes large numbers with an exponent.
 var decimal = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$`)
 
-// unquoteNumbers replaces the texts in value by numbers where the type t has a number. A name or a secret that consists
-// of digits stays text. It copies what it changes, because YAML aliases may share a value.
-func unquoteNumbers(value any, t reflect.Type) any {
+// unquote replaces the texts in value by numbers and booleans where the type t has those. A name or a secret such as
+// "5" or "true" stays text. It copies what it changes, because YAML aliases may share a value.
+func unquote(value any, t reflect.Type) any {
 	if t == nil {
 		return value
 	}
@@ -29,6 +29,9 @@ func unquoteNumbers(value any, t reflect.Type) any {
 	}
 	switch value := value.(type) {
 	case string:
+		if word := strings.ToLower(value); t.Kind() == reflect.Bool && (word == "true" || word == "false") {
+			return word == "true" // templates in Python write True
+		}
 		if zero := reflect.Zero(t); (zero.CanInt() || zero.CanFloat()) && decimal.MatchString(value) {
 			if number, err := json.Number(value).Float64(); err == nil {
 				return number
@@ -38,7 +41,7 @@ func unquoteNumbers(value any, t reflect.Type) any {
 		if t.Kind() == reflect.Slice {
 			items := make([]any, len(value))
 			for i, item := range value {
-				items[i] = unquoteNumbers(item, t.Elem())
+				items[i] = unquote(item, t.Elem())
 			}
 			return items
 		}
@@ -46,7 +49,7 @@ func unquoteNumbers(value any, t reflect.Type) any {
 		if t.Kind() == reflect.Struct {
 			fields, types := make(map[string]any, len(value)), fieldTypes(t)
 			for name, field := range value {
-				fields[name] = unquoteNumbers(field, types[name])
+				fields[name] = unquote(field, types[name])
 			}
 			return fields
 		}
