@@ -31,6 +31,9 @@ info:
     page. A filter without an index scans a limited number of rows per page. A page can therefore have fewer items than
     `limit`, or none, and still have a `next`. Lists have no total count.
 
+    A request can give the status of a message or delivery in any letter case, and `parked` for MANUAL_REQUIRED. So
+    `GET /messages?status=failed,parked` lists all that have failed. The schemas show the spelling of responses.
+
     If a source's secret looks like a placeholder or another kind of key, it is accepted and the response contains a
     warning. With the header `Prefer: handling=strict` (RFC 7240) the request is refused with 422 instead, so that a
     client can ask the user to confirm.

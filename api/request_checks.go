@@ -72,6 +72,7 @@ func (s *server) checkRequest(next StrictHandlerFunc, _ string) StrictHandlerFun
 			return nil, err
 		}
 		if params.IsValid() {
+			spellStatuses(params)
 			if err := validateStruct(params.Interface()); err != nil {
 				return nil, err
 			}
@@ -100,6 +101,7 @@ func checkDecoded(text []byte, decoded any) error {
 		return err
 	}
 	trimTypes(decoded)
+	spellStatuses(reflect.ValueOf(decoded).Elem().FieldByName("Filter"))
 	return validateStruct(decoded)
 }
 

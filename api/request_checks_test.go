@@ -76,7 +76,7 @@ func TestBadRequests(t *testing.T) {
 		{"limit is no number", "GET", "/api/v1/messages?limit=ten", "", api.ProblemBadRequest, "limit"},
 		{"limit 0", "GET", "/api/v1/messages?limit=0", "", api.ProblemInvalid, "limit"},
 		{"huge page", "GET", "/api/v1/deliveries?limit=501", "", api.ProblemInvalid, "limit"},
-		{"unknown status", "GET", "/api/v1/messages?status=done", "", api.ProblemInvalid, "status"},
+		{"unknown status", "GET", "/api/v1/messages?status=delivered", "", api.ProblemInvalid, "status"},
 		{"status of no delivery", "GET", "/api/v1/deliveries?status=UNROUTED", "", api.ProblemInvalid, "status"},
 		{"bad time", "GET", "/api/v1/messages?from=yesterday", "", api.ProblemBadRequest, "from"},
 		{

@@ -68,7 +68,7 @@ func TestFindMessages(t *testing.T) {
 	if _, got := list("order=asc&limit=2&cursor=" + *first.Next); got != "done pending" {
 		t.Errorf("after the oldest come %q", got)
 	}
-	for _, query := range []string{"status=", "status=DONE,", "status=DONE,done", "order=up", "text="} {
+	for _, query := range []string{"status=", "status=DONE,", "status=DONE,delivered", "order=up", "text="} {
 		field, _, _ := strings.Cut(query, "=")
 		if got := fields(g.refused(t, api.ProblemInvalid, "GET", "/api/v1/messages?"+query, "")); got != field {
 			t.Errorf("GET /messages?%s names %q", query, got)

@@ -10,6 +10,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/filters"
 )
 
 // A terminal shows statuses in the console's words. Pipes, files and JSON get the API's values, which scripts match.
@@ -52,16 +53,8 @@ var StatusFlag kong.MapperFunc = func(ctx *kong.DecodeContext, target reflect.Va
 	if err := ctx.Scan.PopValueInto("status", &text); err != nil {
 		return err
 	}
-	statuses := strings.Split(strings.ReplaceAll(text, statusWords[inbox.Failed], string(inbox.Failed)), ",")
-	for i, given := range statuses {
-		for _, status := range inbox.Statuses() {
-			if word := strings.TrimSpace(given); strings.EqualFold(word, string(status)) ||
-				strings.EqualFold(word, InWords(string(status))) {
-				statuses[i] = string(status)
-			}
-		}
-	}
+	text = strings.ReplaceAll(text, statusWords[inbox.Failed], string(inbox.Failed))
 	target.Set(reflect.New(target.Type().Elem()))
-	target.Elem().SetString(strings.Join(statuses, ","))
+	target.Elem().SetString(filters.SpellStatuses(text))
 	return nil
 }

@@ -1,5 +1,6 @@
 // Package filters declares the filters of messages and deliveries, and converts them between flags, requests, stored
-// jobs and audit entries. The status is not among them, because its meaning differs between operations.
+// jobs and audit entries. The status is not among them, because its meaning differs between operations. They share only
+// its spellings.
 //
 // A filter is a field of Set, and nil if it isn't given. It has the same name in the structs that are generated from
 // openapi.yaml. Commands embed these structs, so kong's tags define the flag. The other tags are:
