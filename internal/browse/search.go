@@ -94,7 +94,7 @@ func Scan(
 		return 0, next, err
 	}
 	s := search{db: NewDB(pool), filter: f, find: find, take: take, started: time.Now()}
-	step := func(messages []*inbox.MessageState, rest int64, _ int) (bool, error) {
+	step := func(messages []*inbox.MessageState, rest int64, _ int, _ bool) (bool, error) {
 		return s.step(ctx, messages, rest)
 	}
 	err = s.db.steps(ctx, f, first, before, searchStep, step)

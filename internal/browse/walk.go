@@ -35,6 +35,7 @@ const (
 	byStatus                  // unfinished deliveries, or the outcomes of messages that reached no handler
 	byType                    // only the type column of many messages
 	bySource                  // the newest messages of each source that the caller may see
+	byHandler                 // the deliveries and outcomes of one handler
 )
 
 // chooseScanPath picks the most selective path. Failed attempts, unfinished deliveries, and UNROUTED or DUPLICATE
@@ -57,13 +58,32 @@ func chooseScanPath(f inbox.Filter, keyed bool) scanPath {
 	return byNumber
 }
 
+// scanPaths returns the paths that take turns in a scan, given the one that chooseScanPath has picked. Either the
+// handler or the other filter may be the rare one, and statistics can't tell which. Each path continues where the other
+// has stopped, so the scan needs at most twice the steps of the better one.
+func scanPaths(f inbox.Filter, via scanPath, keyed bool) []scanPath {
+	switch {
+	case f.HandlerID == 0 || keyed || via == byStatus && statusIndexHasHandler(f):
+		return []scanPath{via}
+	case via == byNumber && f.SourceID == 0 && f.DeliveredFrom.IsZero():
+		return []scanPath{byHandler}
+	}
+	return []scanPath{via, byHandler}
+}
+
+// statusIndexHasHandler reports whether the path byStatus is fast however many deliveries other handlers have.
+func statusIndexHasHandler(f inbox.Filter) bool {
+	return len(f.Also) == 0 && (f.Status == inbox.ManualRequired || f.Status == inbox.Processing || f.Status.Finished())
+}
+
+func isUnfinished(s inbox.Status) bool { return s != "" && !s.Finished() }
+
 // hasStatusIndex reports whether a single index contains all messages with the filter's statuses.
 func hasStatusIndex(f inbox.Filter) bool {
-	unfinished := func(s inbox.Status) bool { return s != "" && !s.Finished() }
 	if len(f.Also) == 0 && (f.Status == inbox.Unrouted || f.Status == inbox.Duplicate) {
 		return true
 	}
-	return unfinished(f.Status) && !slices.ContainsFunc(f.Also, func(s inbox.Status) bool { return !unfinished(s) })
+	return isUnfinished(f.Status) && !slices.ContainsFunc(f.Also, func(s inbox.Status) bool { return !isUnfinished(s) })
 }
 
 // Walk calls take for each candidate message with first <= id < before, including its deliveries, until take returns
@@ -76,7 +96,7 @@ func Walk(
 	db, walked := NewDB(pool), 0
 	started := time.Now()
 	err = db.steps(ctx, f, first, before, want, func(
-		messages []*inbox.MessageState, rest int64, looked int,
+		messages []*inbox.MessageState, rest int64, looked int, lastPath bool,
 	) (bool, error) {
 		if err := db.complete(ctx, f, messages); err != nil {
 			return false, err
@@ -89,17 +109,18 @@ func Walk(
 		}
 		next = rest
 		walked += looked
-		return walked < maxWalked && time.Since(started) < walkTime, nil
+		return !lastPath || walked < maxWalked && time.Since(started) < walkTime, nil
 	})
 	return next, err
 }
 
 // steps calls each with successive batches of candidates, until each returns false or nothing is left. The filter's
 // message type, tenant, source and times are already applied. rest is the id at which the step stopped, or 0 if nothing
-// is left. looked is the step's cost, counted against maxWalked. want is the step size if every candidate matches.
+// is left. looked is the step's cost, counted against maxWalked. lastPath is false if another path has its turn next,
+// which a page must not miss. want is the step size if every candidate matches.
 func (db *DB) steps(
 	ctx context.Context, f inbox.Filter, first, before int64, want int,
-	each func(messages []*inbox.MessageState, rest int64, looked int) (more bool, err error),
+	each func(messages []*inbox.MessageState, rest int64, looked int, lastPath bool) (more bool, err error),
 ) error {
 	w, some, err := db.newWalk(ctx, f, first, before)
 	if err != nil || !some {
@@ -118,7 +139,10 @@ func (db *DB) steps(
 			return err
 		}
 	}
-	for {
+	w.want = want
+	paths := scanPaths(f, via, keyed)
+	for turn := 0; ; turn = (turn + 1) % len(paths) {
+		via := paths[turn]
 		messages, rest, looked, err := db.stepAround(ctx, via, w, f, pivot)
 		if err != nil {
 			return err
@@ -128,14 +152,10 @@ func (db *DB) steps(
 				f.Tenant != "" && f.Tenant != m.Tenant ||
 				!f.Within.Source(m.SourceID) || f.NoNotices && m.Source == inbox.OwnSource
 		})
-		if more, err := each(messages, rest, looked); err != nil || !more || rest == 0 {
+		if more, err := each(messages, rest, looked, turn == len(paths)-1); err != nil || !more || rest == 0 {
 			return err
 		}
-		if w.up {
-			w.first = rest + 1
-		} else {
-			w.before = rest
-		}
+		w.continueAfter(rest)
 		if via == byType {
 			w.step = min(typeStepsBy*w.step, typeStep)
 		}
@@ -218,10 +238,20 @@ type walkArgs struct {
 	ids             []int64   // nil matches any id
 	from, to        time.Time // the time of receipt: from is inclusive, to is exclusive, zero is unbounded
 	step            int       // the maximum number of candidates per step
+	want            int       // the number of matches that fill the page
 	within          *inbox.Reach
 
 	lastClass  inbox.Class // see inbox.Filter.LastClass
 	lastStatus int
+}
+
+// continueAfter removes the ids up to rest, in the scan's order, from the range.
+func (w *walkArgs) continueAfter(rest int64) {
+	if w.up {
+		w.first = rest + 1
+	} else {
+		w.before = rest
+	}
 }
 
 // ordered reverses the order of a newest-first statement if the scan is ascending.
@@ -319,6 +349,8 @@ func (db *DB) step(
 		return db.stepChosen(ctx, w, f)
 	case byFailure:
 		return db.stepFailed(ctx, w, f)
+	case byHandler:
+		return db.stepHandler(ctx, w)
 	case byStatus:
 		statement, args = statusStatement(&w)
 	case byType:
@@ -327,8 +359,16 @@ func (db *DB) step(
 		statement, args = sourceStatement(&w)
 	}
 	candidates, rest, looked, err := db.candidates(ctx, w, statement, args, statement == walkUnfinished)
-	if err != nil || len(candidates) == 0 {
-		return nil, rest, looked, err
+	if err == nil {
+		messages, err = db.readCandidates(ctx, w, candidates)
+	}
+	return messages, rest, looked, err
+}
+
+// readCandidates reads the messages of candidates that have their time of receipt.
+func (db *DB) readCandidates(ctx context.Context, w walkArgs, candidates []candidate) ([]*inbox.MessageState, error) {
+	if len(candidates) == 0 {
+		return nil, nil
 	}
 	// The candidates' time range prunes the partitions of other days.
 	first, last := candidates[0].at, candidates[0].at
@@ -348,8 +388,8 @@ func (db *DB) step(
 		w.to = last
 	}
 	w.step = len(w.ids)
-	messages, _, _, err = stepMessages(ctx, db.pool, w)
-	return messages, rest, looked, err
+	messages, _, _, err := stepMessages(ctx, db.pool, w)
+	return messages, err
 }
 
 // candidates runs one step of a statement and returns its matching candidates. rest and looked are as for step.

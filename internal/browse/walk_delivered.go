@@ -36,6 +36,9 @@ ORDER BY id DESC`
 func (db *DB) stepAround(
 	ctx context.Context, via scanPath, w walkArgs, f inbox.Filter, pivot int64,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
+	if via == byHandler { // it is as fast on both sides
+		return db.step(ctx, via, w, f)
+	}
 	var crossing int64 // the cursor from which the scan continues in the other part
 	switch {
 	case pivot <= max(w.first, 1) || pivot >= w.before:
