@@ -27,6 +27,9 @@ func TestListShowsTheHandlersStatus(t *testing.T) {
 	i.Expect(t, 0, "messages list --handler stripe --text alpha", " DONE ")
 	i.Expect(t, 0, "messages list --handler crm", " MANUAL_REQUIRED\n")
 	i.Expect(t, 0, "messages list --source stripe", " MANUAL_REQUIRED\n")
+	i.Expect(t, 0, "messages list --failed", " MANUAL_REQUIRED\n")
+	i.Expect(t, 0, "messages list --failed --handler stripe --json", `"items": []`)
+	i.Expect(t, 2, "messages list --failed --status done", "give only one of them")
 	i.Expect(t, 0, "messages list --handler stripe --json", "\n      \"status\": \"MANUAL_REQUIRED\"")
 	tail, ctx := newFilterOutput(t, true)
 	program.Run(ctx, strings.Fields("tail --since 1h --handler stripe --api "+i.Admin+" --token "+i.Token),

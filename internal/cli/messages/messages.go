@@ -3,6 +3,7 @@ package messages
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -29,10 +30,22 @@ type messagesList struct {
 	cli.RemoteFlags
 	cli.PageFlags
 	messageFilter
-	Order *client.ListMessagesParamsOrder `enum:"desc,asc" help:"Sort order: desc lists the newest messages first, asc the oldest."`
+	Failed bool                            `help:"List the failed and parked messages, as --status failed,parked does."`
+	Order  *client.ListMessagesParamsOrder `enum:"desc,asc" help:"Sort order: desc lists the newest messages first, asc the oldest."`
+}
+
+// Validate rejects invalid combinations of flags. kong calls it after parsing.
+func (cmd *messagesList) Validate() error {
+	if cmd.Failed && cmd.Status != nil {
+		return errors.New("--failed means --status failed,parked, so give only one of them")
+	}
+	return nil
 }
 
 func (cmd *messagesList) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
+	if cmd.Failed {
+		cmd.Status = new(client.StatusFAILED + "," + client.StatusMANUALREQUIRED)
+	}
 	var searched *client.Searched
 	params := filters.To[client.ListMessagesParams](cmd.Common)
 	params.Status = cmd.Status
