@@ -58,6 +58,9 @@ func (cmd *listsCommand) measure(
 	if err := addIdleHandlers(ctx, conn, cmd.Handlers); err != nil {
 		return nil, err
 	}
+	if err := addQuietHandler(ctx, conn, cmd.Rows); err != nil {
+		return nil, err
+	}
 	started := time.Now()
 	db, err := postgres.Open(ctx, databaseURL, 1)
 	if err != nil {
@@ -130,7 +133,7 @@ func listsFigures(runs []listsRun) []figure {
 			page, request = max(page, run.median), max(request, run.slowest)
 		}
 	}
-	return []figure{
+	return append([]figure{
 		measured("lists: slowest page, median", page, "ms").atMost(200),
 		measured("lists: slowest page of all", request, "ms").atMost(1000),
 		measured("lists: slowest first page by time of delivery, median", delivered, "ms").atMost(200),
@@ -139,7 +142,7 @@ func listsFigures(runs []listsRun) []figure {
 		measured("lists: the overview's requests, one after the other", overview, "ms").atMost(300),
 		measured("lists: start until /readyz", ready, "ms").atMost(5000),
 		measured("lists: /metrics, median", scrape, "ms").atMost(100),
-	}
+	}, quietFigures(runs)...)
 }
 
 // startGateway starts a gateway and returns the address of its public listener. Without the role ingest, it returns
@@ -286,6 +289,8 @@ func (cmd *listsCommand) measureAll(
 		"/parked", "/deliveries?last_error_class=status&last_response_status=500", "/deliveries?last_error_class=tls",
 		"/stats", "/stats?minutes=60", "/quarantine/reasons", "/system", "/sources", "/handlers", "/handlers/bench-2")
 	paths = append(paths, overviewPaths...)
+	paths = append(paths, quietPaths...)
+	paths = append(paths, "/deliveries?handler=quiet&source=bench-2", "/deliveries?handler=quiet&status=DISCARDED")
 	paths = append(paths, lookupPaths(cmd.Rows)...)
 	for _, path := range paths {
 		more, err := cmd.measureList(ctx, base, path, token)
