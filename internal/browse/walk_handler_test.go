@@ -22,7 +22,8 @@ FROM unnest('{inbox_message, outcome, attempt}'::text[]) AS p, generate_series(0
 	f.Exec(t, `
 INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, content_type, headers, body)
 SELECT id, $1::timestamptz + interval '1 day' * percent_rank() OVER (ORDER BY id),
-       CASE WHEN id % 7 = 0 THEN $2::bigint ELSE $3 END, id, CASE WHEN id % 3 = 0 THEN 'paid' ELSE 'sent' END, '', '', ''
+       CASE WHEN id % 7 = 0 THEN $2::bigint ELSE $3 END, id,
+       CASE WHEN id % 3 = 0 THEN 'paid' ELSE 'sent' END, '', '', ''
 FROM (`+ids+`) AS ids (id)`, storetest.Hour(0), second, f.SourceID)
 	return second
 }
