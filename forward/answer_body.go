@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/klauspost/compress/zstd"
 	"golang.org/x/text/encoding/unicode"
@@ -24,8 +26,13 @@ import (
 // maxCheckedAnswer is how many bytes of an answer check_answer reads, before and after decompression.
 const maxCheckedAnswer = 1 << 20
 
-// maxCheckedParts is how often an unfinished answer is judged. Each time, all of it is decoded again.
-const maxCheckedParts = 32
+// Each time that an unfinished answer is judged, all of it is decoded again. So that happens after each read only until
+// maxJudgedAtOnce bytes have been judged, and then after waits that begin at firstJudgeWait and double.
+const (
+	maxJudgedAtOnce = 4 << 10
+	leastJudged     = 128 // what a shorter part counts as
+	firstJudgeWait  = 250 * time.Millisecond
+)
 
 // maxZstdWindow is the limit for HTTP (RFC 9659 section 3).
 const maxZstdWindow = 8 << 20
@@ -53,8 +60,9 @@ func checkAnswer(
 		return nil, nil
 	}
 	coding := strings.ToLower(resp.Header.Get(headerContentEncoding))
-	raw, err := readAnswer(resp.Body, shortenTimeout, func(part []byte) bool {
-		return rules.Judge(sent, withoutByteOrderMarks(decompress(part, coding))) == nil && rules.Judge(sent, nil) != nil
+	raw, err := readAnswer(resp.Body, shortenTimeout, func(part []byte) (bool, int) {
+		unpacked := decompress(part, coding)
+		return rules.Judge(sent, nil) != nil && rules.Judge(sent, withoutByteOrderMarks(unpacked)) == nil, len(unpacked)
 	})
 	unpacked := decompress(raw, coding)
 	text := withoutByteOrderMarks(unpacked)
@@ -71,28 +79,84 @@ func checkAnswer(
 	return wrong, err
 }
 
+// partJudge reports whether the part of an answer that has arrived is a success, and the size of its decoded text.
+type partJudge func(part []byte) (suffices bool, size int)
+
 // readAnswer reads a body up to maxCheckedAnswer. If it isn't finished after a part that suffices, readAnswer calls
 // shortenTimeout, and a missing end is no error.
-func readAnswer(body io.Reader, shortenTimeout func(), suffices func(part []byte) bool) ([]byte, error) {
+func readAnswer(body io.Reader, shortenTimeout func(), judge partJudge) ([]byte, error) {
 	body = io.LimitReader(body, maxCheckedAnswer)
-	var raw bytes.Buffer
-	part := make([]byte, 4<<10)
-	for range maxCheckedParts {
+	var raw arrivingAnswer
+	part := make([]byte, maxJudgedAtOnce)
+	for judged := 0; judged < maxJudgedAtOnce; {
 		n, err := body.Read(part)
-		raw.Write(part[:n])
-		switch {
-		case errors.Is(err, io.EOF):
-			return raw.Bytes(), nil
-		case err != nil:
-			return raw.Bytes(), err
-		case suffices(raw.Bytes()):
+		_, _ = raw.Write(part[:n])
+		if errors.Is(err, io.EOF) {
+			return raw.arrived(), nil
+		} else if err != nil {
+			return raw.arrived(), err
+		}
+		suffices, size := judge(raw.arrived())
+		if suffices {
 			shortenTimeout()
-			_, _ = raw.ReadFrom(body)
-			return raw.Bytes(), nil
+			_, _ = io.CopyBuffer(&raw, body, part)
+			return raw.arrived(), nil
+		}
+		judged += max(size, leastJudged)
+	}
+	var (
+		watcher  sync.WaitGroup
+		sufficed bool
+	)
+	ended, judged := make(chan struct{}), len(raw.arrived())
+	watcher.Go(func() {
+		if sufficed = raw.awaitSuccess(judge, judged, ended); sufficed {
+			shortenTimeout()
+		}
+	})
+	_, err := io.CopyBuffer(&raw, body, part)
+	close(ended)
+	if watcher.Wait(); sufficed {
+		err = nil
+	}
+	return raw.arrived(), err
+}
+
+// arrivingAnswer is a body that can be judged while it is being read.
+type arrivingAnswer struct {
+	mu  sync.Mutex // guards raw, which is only appended to
+	raw []byte
+}
+
+func (a *arrivingAnswer) Write(part []byte) (int, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.raw = append(a.raw, part...)
+	return len(part), nil
+}
+
+func (a *arrivingAnswer) arrived() []byte {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Clip(a.raw)
+}
+
+// awaitSuccess judges the answer now and then, if it has grown beyond the bytes that were judged. It returns true when
+// a part suffices, and false when ended is closed.
+func (a *arrivingAnswer) awaitSuccess(judge partJudge, judged int, ended <-chan struct{}) bool {
+	for wait := firstJudgeWait; ; wait *= 2 {
+		select {
+		case <-ended:
+			return false
+		case <-time.After(wait):
+		}
+		if part := a.arrived(); len(part) > judged {
+			if suffices, _ := judge(part); suffices {
+				return true
+			}
+			judged = len(part)
 		}
 	}
-	_, err := raw.ReadFrom(body)
-	return raw.Bytes(), err
 }
 
 // decompress returns as much of a compressed body as it can read, and any other body unchanged. It goes by the first

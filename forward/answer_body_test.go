@@ -154,6 +154,7 @@ func TestPingIsJudgedAsAScan(t *testing.T) {
 func TestCheckSlowAnswer(t *testing.T) {
 	t.Parallel()
 	const work = 20 * time.Second
+	long := strings.Repeat("\n", 200<<10)
 	for name, c := range map[string]struct {
 		rule, first, rest string
 		after, takes      time.Duration
@@ -162,6 +163,9 @@ func TestCheckSlowAnswer(t *testing.T) {
 		"a late success":        {needsSuccess, "", "success", work, work, ""},
 		"too late":              {needsSuccess, "", "success", time.Minute, 30 * time.Second, inbox.ClassTimeout},
 		"an early success":      {needsSuccess, "success", "", work, bodyTimeout, ""},
+		"a long early success":  {needsSuccess, long + "success", "", work, 250*time.Millisecond + bodyTimeout, ""},
+		"a long late success":   {needsSuccess, long, "success", work, work, ""},
+		"a long one, too late":  {needsSuccess, long, "success", time.Minute, 30 * time.Second, inbox.ClassTimeout},
 		"half a success":        {needsSuccess, "succ", "ess", work, work, ""},
 		"a longer text":         {needsSuccess, "success", "=no", time.Millisecond, time.Millisecond, inbox.ClassStatus},
 		"a late stated failure": {failsOnFail, "\n", "fail", work, work, inbox.ClassStatus},

@@ -1,0 +1,73 @@
+package forward
+
+import (
+	"compress/gzip"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/asprovider"
+	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/providers"
+)
+
+var longPage = strings.Repeat("<p>Warning: an undefined index in the shop</p>\n", 100<<10/47)
+
+// countingRule refuses every answer, and counts the bytes that it has judged.
+type countingRule struct{ judged *int }
+
+func (r countingRule) Judge(_ *resign.Request, answer []byte) *resign.WrongAnswer {
+	*r.judged += len(answer)
+	return &resign.WrongAnswer{Got: "a page"}
+}
+
+func (countingRule) String() string { return "a success" }
+
+func checkBody(tb testing.TB, rules asprovider.AnswerRules, body io.Reader) {
+	tb.Helper()
+	resp := &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(body)}
+	if wrong, err := checkAnswer(rules, &asprovider.Request{}, resp, func() {}); wrong == nil || err != nil {
+		tb.Fatalf("checkAnswer = %v, %v, want a wrong answer", wrong, err)
+	}
+}
+
+// smallReads returns at most 50 bytes at a time.
+type smallReads struct{ io.Reader }
+
+func (r smallReads) Read(to []byte) (int, error) { return r.Reader.Read(to[:min(len(to), 50)]) }
+
+func TestALongAnswerIsJudgedOnce(t *testing.T) {
+	t.Parallel()
+	for name, body := range map[string]io.Reader{
+		"plain":               strings.NewReader(longPage),
+		"gzip in small parts": smallReads{strings.NewReader(packed(gzip.NewWriter, longPage))},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var judged int
+			if checkBody(t, asprovider.AnswerRules{countingRule{&judged}}, body); judged > len(longPage)*3/2 {
+				t.Errorf("%s: %d bytes were judged for an answer of %d", name, judged, len(longPage))
+			}
+		})
+	}
+}
+
+func BenchmarkCheckLongAnswer(b *testing.B) {
+	catalog, err := providers.Embedded()
+	if err != nil {
+		b.Fatal(err)
+	}
+	snapshot := &inbox.Snapshot{Sources: []*inbox.Source{{
+		ID: 1, Name: "shop", Provider: "none", Settings: []byte(`{"answer": ` + needsSuccess + `}`),
+	}}}
+	builder := &asprovider.Builder{Sheets: catalog, Snapshot: func() *inbox.Snapshot { return snapshot }}
+	rules, err := builder.DeliveryRules(b.Context(), 1)
+	if err != nil {
+		b.Fatal(err)
+	}
+	for b.Loop() {
+		checkBody(b, rules, strings.NewReader(longPage))
+	}
+}
