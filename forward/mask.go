@@ -1,11 +1,15 @@
 package forward
 
 import (
+	"bytes"
+	"encoding/binary"
 	"fmt"
 	"html"
 	"net/url"
 	"slices"
 	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
 )
 
 // minSecretLength is the length of the shortest secret that mask hides. Shorter strings would match by chance.
@@ -14,8 +18,8 @@ const minSecretLength = 6
 var maskText = []byte("***")
 
 // mask replaces the credentials with *** in a response that will be stored. A handler's error page may echo the
-// request, escaped as JSON, HTML or part of a URL. mask also hides the start of a secret at the end of a truncated
-// response.
+// request, escaped as JSON, HTML or part of a URL, and in UTF-8 or UTF-16. mask also hides the start of a secret at the
+// end of a truncated response.
 func (s *auth) mask(answer []byte, token string) []byte {
 	secrets := s.secrets
 	if token != "" {
@@ -30,7 +34,7 @@ func (s *auth) mask(answer []byte, token string) []byte {
 }
 
 // maskMargin has room for minSecretLength bytes in their longest spelling.
-const maskMargin = 64
+const maskMargin = 128
 
 // maskStart returns the part of an answer that is stored, masked. A secret may begin too close to the end of that part
 // to be recognized there, so answer has up to maskMargin more bytes.
@@ -49,22 +53,67 @@ func maskStart(answer []byte, mask func([]byte) []byte) []byte {
 }
 
 func maskSecret(answer []byte, secret string) []byte {
-	var masked []byte
-	rest := 0 // start of the part of response that is not yet copied to masked
-	for i := 0; i < len(answer); {
-		n := matchSecret(answer[i:], secret)
-		if n == 0 {
-			i++
-			continue
-		}
-		masked = append(append(masked, answer[rest:i]...), maskText...)
-		i += n
-		rest = i
-	}
-	if rest == 0 {
+	answer = replaceSpans(answer, findSecret(answer, secret), maskText)
+	if bytes.IndexByte(answer, 0) < 0 { // in UTF-16, each ASCII character has one
 		return answer
 	}
-	return append(masked, answer[rest:]...)
+	for offset := range 2 { // an app may write the text after an odd number of other bytes
+		answer = maskUTF16(answer, secret, offset, binary.LittleEndian, "*\x00*\x00*\x00")
+		answer = maskUTF16(answer, secret, offset, binary.BigEndian, "\x00*\x00*\x00*")
+	}
+	return answer
+}
+
+// maskUTF16 reads an answer as UTF-16 from offset on, and replaces the secret with stars. All other bytes stay.
+func maskUTF16(answer []byte, secret string, offset int, order binary.ByteOrder, stars string) []byte {
+	var (
+		text   []byte
+		origin []int // for each byte of text, where its character begins in answer
+	)
+	for at := offset; at+2 <= len(answer); {
+		r, size := rune(order.Uint16(answer[at:])), 2
+		if utf16.IsSurrogate(r) && at+4 <= len(answer) {
+			if r = utf16.DecodeRune(r, rune(order.Uint16(answer[at+2:]))); r != utf8.RuneError {
+				size = 4
+			}
+		}
+		for text = utf8.AppendRune(text, r); len(origin) < len(text); {
+			origin = append(origin, at)
+		}
+		at += size
+	}
+	origin = append(origin, len(answer))
+	spans := findSecret(text, secret)
+	for i, s := range spans {
+		spans[i] = span{origin[s.from], origin[s.to]}
+	}
+	return replaceSpans(answer, spans, []byte(stars))
+}
+
+type span struct{ from, to int }
+
+func findSecret(text []byte, secret string) (found []span) {
+	for i := 0; i < len(text); {
+		n := matchSecret(text[i:], secret)
+		if n > 0 {
+			found = append(found, span{i, i + n})
+		}
+		i += max(n, 1)
+	}
+	return found
+}
+
+// replaceSpans doesn't modify text. The spans must be in order.
+func replaceSpans(text []byte, spans []span, with []byte) []byte {
+	if len(spans) == 0 {
+		return text
+	}
+	var replaced []byte
+	rest := 0 // the start of what isn't copied yet
+	for _, s := range spans {
+		replaced, rest = append(append(replaced, text[rest:s.from]...), with...), s.to
+	}
+	return append(replaced, text[rest:]...)
 }
 
 // matchSecret returns the length of the secret, possibly escaped, at the start of text, or 0 if it isn't there. If
