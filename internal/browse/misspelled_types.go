@@ -3,6 +3,7 @@ package browse
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -30,7 +31,7 @@ func (m Misspelling) Problem() string {
 func (m Misspelling) Command() string {
 	words := []string{"inboxd handlers change", m.Handler.Name}
 	for _, text := range append(slices.Clone(m.Handler.MessageTypes), m.Meant) {
-		words = append(words, "--type", shell.QuoteIfNeeded(strings.ReplaceAll(text, ",", `\,`)))
+		words = append(words, shell.Flag("--type", strings.ReplaceAll(text, ",", `\,`)))
 	}
 	return strings.Join(words, " ")
 }
@@ -39,50 +40,75 @@ func (m Misspelling) Command() string {
 func MisspelledTypes(
 	ctx context.Context, conn pg.Conn, within *inbox.Reach, sources []*inbox.Source, handlers ...*inbox.Handler,
 ) (found []Misspelling, _ error) {
-	var all []int64
-	subscribed := make([][]int64, len(handlers))
+	var globs []string
+	subscribed, read := make([][]int64, len(handlers)), make(map[int64]bool)
 	for i, h := range handlers {
 		if !within.Handler(h.ID) || slices.Contains(h.MessageTypes, "*") {
 			continue
 		}
+		globs = append(globs, h.MessageTypes...)
 		for _, s := range sources {
 			if h.SubscribesTo(s.Name) && within.Source(s.ID) {
-				subscribed[i] = append(subscribed[i], s.ID)
+				subscribed[i], read[s.ID] = append(subscribed[i], s.ID), true
 			}
 		}
-		all = append(all, subscribed[i]...)
+		slices.Sort(subscribed[i])
 	}
-	slices.Sort(all)
-	types, err := recentTypes(ctx, conn, slices.Compact(all))
+	sourcesOf, err := recentTypes(ctx, conn, slices.Sorted(maps.Keys(read)))
 	if err != nil {
 		return nil, fmt.Errorf("read the recent types: %w", pg.MapError(err))
 	}
+	received := receivedTypes{sorted: slices.Sorted(maps.Keys(sourcesOf)), sourcesOf: sourcesOf}
+	received.respellings = messagetype.Respellings(globs, received.sorted)
 	for i, h := range handlers {
-		var received []string
-		for _, source := range subscribed[i] {
-			received = append(received, types[source]...)
-		}
-		slices.Sort(received)
-		found = append(found, misspellings(h, slices.Compact(received))...)
+		found = append(found, received.misspellings(h, subscribed[i])...)
 	}
 	return found, nil
 }
 
-func misspellings(h *inbox.Handler, received []string) (found []Misspelling) {
+// receivedTypes are the types of the latest messages. All handlers share them.
+type receivedTypes struct {
+	sorted      []string
+	sourcesOf   map[string][]int64
+	respellings map[string][]messagetype.Respelling // by a handler's type
+}
+
+// misspellings returns those of a handler. sources are the ids of its sources, sorted.
+func (r *receivedTypes) misspellings(h *inbox.Handler, sources []int64) (found []Misspelling) {
 	for _, glob := range h.MessageTypes {
-		hasCome := slices.ContainsFunc(received, func(t string) bool { return inbox.Match(glob, t) })
-		if hasCome || messagetype.IsPadded(glob) { // white space has its own warning
+		near := r.respellings[glob]
+		if near == nil || messagetype.IsPadded(glob) || r.hasCome(glob, sources) { // white space has its own warning
 			continue
 		}
-		for _, t := range received {
-			meant, similar := messagetype.Respell(glob, t)
-			if similar && !slices.ContainsFunc(h.MessageTypes, func(other string) bool { return inbox.Match(other, t) }) {
-				found = append(found, Misspelling{Handler: h, Type: glob, Meant: meant})
+		for _, n := range near {
+			matches := func(other string) bool { return inbox.Match(other, n.Received) }
+			if r.isFrom(n.Received, sources) && !slices.ContainsFunc(h.MessageTypes, matches) {
+				found = append(found, Misspelling{Handler: h, Type: glob, Meant: n.Meant})
 				break
 			}
 		}
 	}
 	return found
+}
+
+// hasCome reports whether one of the sources has received a type that matches a glob. Only a plain type or a plain
+// prefix with * has respellings, so the matches follow each other.
+func (r *receivedTypes) hasCome(glob string, sources []int64) bool {
+	prefix := strings.TrimSuffix(glob, "*")
+	at, _ := slices.BinarySearch(r.sorted, prefix)
+	for ; at < len(r.sorted) && strings.HasPrefix(r.sorted[at], prefix); at++ {
+		if inbox.Match(glob, r.sorted[at]) && r.isFrom(r.sorted[at], sources) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *receivedTypes) isFrom(messageType string, sources []int64) bool {
+	return slices.ContainsFunc(r.sourcesOf[messageType], func(id int64) bool {
+		_, subscribed := slices.BinarySearch(sources, id)
+		return subscribed
+	})
 }
 
 // No index has the type, so the numbers of messages that are read have limits: for all sources together, and for each.
@@ -96,8 +122,8 @@ SELECT s.id, ARRAY(SELECT DISTINCT message_type
                          ORDER BY source_id DESC, id DESC LIMIT (SELECT @each::integer)) AS m)
 FROM unnest(@sources::bigint[]) AS s (id)`
 
-// recentTypes returns the types of each source's latest messages.
-func recentTypes(ctx context.Context, conn pg.Conn, sources []int64) (map[int64][]string, error) {
+// recentTypes returns the types of the sources' latest messages, each with the sources that have received it.
+func recentTypes(ctx context.Context, conn pg.Conn, sources []int64) (map[string][]int64, error) {
 	if len(sources) == 0 {
 		return nil, nil
 	}
@@ -105,12 +131,14 @@ func recentTypes(ctx context.Context, conn pg.Conn, sources []int64) (map[int64]
 		source int64
 		types  []string
 	)
-	bySource := make(map[int64][]string)
+	sourcesOf := make(map[string][]int64)
 	each := min(max(typeSampleInAll/len(sources), leastTypeSample), mostTypeSample)
 	rows, _ := conn.Query(ctx, readRecentTypes, pg.Planned, pgx.StrictNamedArgs{"sources": sources, "each": each})
 	_, err := pgx.ForEachRow(rows, []any{&source, &types}, func() error {
-		bySource[source] = slices.Clone(types)
+		for _, messageType := range types {
+			sourcesOf[messageType] = append(sourcesOf[messageType], source)
+		}
 		return nil
 	})
-	return bySource, err
+	return sourcesOf, err
 }

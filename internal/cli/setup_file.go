@@ -46,5 +46,5 @@ func (c *IO) SetupFileHint() string {
 	if path == "" || c.Settings.Path != "" {
 		return ""
 	}
-	return "To use the database and the key of inboxd setup, add --env-file " + shell.QuoteIfNeeded(path)
+	return "To use the database and the key of inboxd setup, add " + shell.Flag("--env-file", path)
 }

@@ -176,7 +176,7 @@ func keys(p *providers.Provider, source *inbox.Source, v providers.Variant) (cho
 	}
 	if source.TenantKey == "" && v.TenantKey != "" {
 		choices = append(choices, Choice{
-			Setting: "tenant_key", Value: v.TenantKey, flags: "--tenant-key " + shell.Quote(v.TenantKey),
+			Setting: "tenant_key", Value: v.TenantKey, flags: shell.Flag("--tenant-key", v.TenantKey),
 			Reason: "Accounts that share the source are told apart.",
 			cost:   "If several accounts share the source, their backlogs can't be told apart, and equal ids share a key.",
 		})
@@ -187,7 +187,7 @@ func keys(p *providers.Provider, source *inbox.Source, v providers.Variant) (cho
 func lookupFlags(keys []string) string {
 	flags := make([]string, len(keys))
 	for i, key := range keys {
-		flags[i] = "--lookup-key " + shell.Quote(key)
+		flags[i] = shell.Flag("--lookup-key", key)
 	}
 	return strings.Join(flags, " ")
 }

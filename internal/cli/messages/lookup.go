@@ -46,7 +46,7 @@ func (cmd *LookupCommand) Run(ctx context.Context, c *cli.IO, api *client.Client
 		writeRetryHint(w, found.Items)
 		cmd.writeOtherKeys(w, found.Items)
 		cmd.writeNumbered(ctx, w, api, found.Items)
-		fmt.Fprintln(w, "To search bodies and headers: inboxd messages list --text", shell.QuoteIfNeeded(cmd.Key))
+		fmt.Fprintln(w, "To search bodies and headers: inboxd messages list", shell.Flag("--text", cmd.Key))
 		if len(found.Items) == 0 {
 			fmt.Fprintln(w, "To make a field a key: inboxd sources change SOURCE --lookup-key '{json:PATH}'")
 		}

@@ -38,10 +38,8 @@ func filterArguments(f client.JobFilter) string {
 		case value == true && filter.Is("negatable"): // the default
 		case value == false && filter.Is("negatable"):
 			line.WriteString(" --no-" + filter.Flag)
-		case strings.HasPrefix(text, "-"): // as a separate word, it would be read as a flag
-			line.WriteString(" --" + filter.Flag + "=" + shell.QuoteIfNeeded(text))
 		default:
-			line.WriteString(" --" + filter.Flag + " " + shell.QuoteIfNeeded(text))
+			line.WriteString(" " + shell.Flag("--"+filter.Flag, text))
 		}
 	}
 	if f.All != nil && *f.All {

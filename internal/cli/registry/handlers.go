@@ -442,7 +442,7 @@ func pullTokenHint(ctx context.Context, api *client.Client, flags *cli.APIFlags,
 	}
 	for _, flag := range []string{"profile", "api"} {
 		if value, ok := flags.Typed[flag]; ok {
-			command += " --" + flag + " " + shell.QuoteIfNeeded(value)
+			command += " " + shell.Flag("--"+flag, value)
 		}
 	}
 	return "Create a token for its workers: " + command

@@ -66,7 +66,7 @@ func (cmd *Command) Run(ctx context.Context, c *cli.IO) (err error) {
 	}
 	s.report("Console", cmp.Or(s.server.AdminURL, s.apiURL())+
 		"; for a token, run: inboxd tokens create me --role admin")
-	start := "inboxd serve --env-file " + shell.QuoteIfNeeded(cmd.EnvFile)
+	start := "inboxd serve " + shell.Flag("--env-file", cmd.EnvFile)
 	if cmd.EnvFile == packageFile {
 		start = "systemctl enable inboxd && systemctl restart inboxd"
 	}

@@ -40,7 +40,7 @@ func adviseSettingsFile(f *client.Finding, path string) {
 		if command == plainServe && path == cli.PackageFile {
 			f.Commands[i] = "systemctl restart inboxd"
 		} else if flags, ok := strings.CutPrefix(command, plainServe); ok {
-			f.Commands[i] = plainServe + " --env-file " + shell.QuoteIfNeeded(path) + flags
+			f.Commands[i] = plainServe + " " + shell.Flag("--env-file", path) + flags
 		}
 	}
 }
