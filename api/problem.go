@@ -97,7 +97,7 @@ func writeError(w http.ResponseWriter, r *http.Request, log zerolog.Logger, err 
 		w.Header().Set("Retry-After", "1")
 	}
 	p := problems[e.kind]
-	body := Problem{Type: e.kind, Title: p.title, Status: p.status, Errors: e.fields, SignIn: some(e.signIn)}
+	body := Problem{Type: e.kind, Title: p.title, Status: p.status, Errors: limitErrors(e.fields), SignIn: some(e.signIn)}
 	body.Hint = errorHint(r, e)
 	if e.confirmable {
 		body.Confirmable = new(true)

@@ -200,12 +200,17 @@ func refuseDuplicateKeys(body []byte) error {
 	}
 }
 
-// refuseUnknown returns an error for each name in given that isn't in known. path is the location of the enclosing
-// object, or "" at the top level.
+// refuseUnknown returns an error for the first names in given that aren't in known. path is the location of the
+// enclosing object, or "" at the top level.
 func refuseUnknown(path string, given, known []string, what string) error {
 	var unknown []FieldError
+	more := 0
 	for _, name := range given {
-		if !slices.Contains(known, name) {
+		switch {
+		case slices.Contains(known, name):
+		case len(unknown) == maxUnknownNames:
+			more++
+		default:
 			detail := "is not a " + what + " of this operation"
 			if len(known) > 0 {
 				detail += "; the valid names are " + strings.Join(known, ", ")
@@ -213,10 +218,13 @@ func refuseUnknown(path string, given, known []string, what string) error {
 			unknown = append(unknown, FieldError{Field: path + name, Detail: detail})
 		}
 	}
-	if len(unknown) > 0 {
-		return &apiError{kind: ProblemBadRequest, fields: unknown}
+	if len(unknown) == 0 {
+		return nil
 	}
-	return nil
+	if more > 0 {
+		unknown[len(unknown)-1].Detail += omitted(more)
+	}
+	return &apiError{kind: ProblemBadRequest, fields: unknown}
 }
 
 // tagNames returns the sorted names that a struct's fields have in the given tag.
