@@ -161,6 +161,7 @@ linters:
             - $gostd
             - github.com/inboxd/inboxd/inbox$
             - github.com/inboxd/inboxd/internal/lib/instant$
+            - github.com/inboxd/inboxd/internal/lib/tally$
 
         reports: # they report on the features, and so may import them
           list-mode: lax

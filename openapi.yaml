@@ -24,6 +24,8 @@ info:
 
     Browsers exchange the token for a cookie with `POST /session`. A request with a bearer token needs no cookie.
 
+    A request can have 64 KiB of headers and a body of 1 MiB, whose JSON can be 10,000 levels deep.
+
     Errors have the content type `application/problem+json` (RFC 9457). Their `type` is stable, so programs should
     check that field.
 
@@ -2287,7 +2289,7 @@ components:
         detail: {type: string}
         errors:
           type: array
-          description: The invalid fields.
+          description: The invalid fields. If there are very many, the last one says how many aren't listed.
           items: {$ref: "#/components/schemas/FieldError"}
         hint: {type: string, description: The call that may have been meant.}
         confirmable:
@@ -5750,6 +5752,13 @@ components:
         oldest_parked: {type: string, format: date-time, description: When the oldest parked message was received.}
         breaker: {$ref: "#/components/schemas/OpenBreaker"}
         waited: {type: string, description: How long the oldest due delivery has been waiting since it became due.}
+        slots:
+          type: array
+          items: {type: integer}
+          x-go-type-skip-optional-pointer: false # so that the Go struct stays comparable
+          description: |
+            For a handler with `max_concurrency`: how many requests each running instance may now have in flight, in
+            ascending order. Instances report that every 5 seconds. Absent if none has reported it.
         done: {$ref: "#/components/schemas/Rate"}
         discarded: {$ref: "#/components/schemas/Rate"}
         failed: {$ref: "#/components/schemas/Rate"}

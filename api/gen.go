@@ -2352,6 +2352,10 @@ type HandlerStats struct {
 	OldestParked *time.Time `json:"oldest_parked,omitempty"`
 	Paused       bool       `json:"paused"`
 
+	// Slots For a handler with `max_concurrency`: how many requests each running instance may now have in flight, in
+	// ascending order. Instances report that every 5 seconds. Absent if none has reported it.
+	Slots *[]int `json:"slots,omitempty"`
+
 	// Waited How long the oldest due delivery has been waiting since it became due.
 	Waited *string `json:"waited,omitempty"`
 }
@@ -3817,7 +3821,7 @@ type Problem struct {
 	Confirmable *bool   `json:"confirmable,omitempty"`
 	Detail      *string `json:"detail,omitempty"`
 
-	// Errors The invalid fields.
+	// Errors The invalid fields. If there are very many, the last one says how many aren't listed.
 	Errors []FieldError `json:"errors,omitempty"`
 
 	// Hint The call that may have been meant.

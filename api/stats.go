@@ -39,12 +39,16 @@ func (s *server) GetStats(ctx context.Context, request GetStatsRequestObject) (G
 		Outboxes: make([]OutboxStats, len(stats.Outboxes)), Queues: make([]QueueStats, len(stats.Queues)),
 		Parking: make([]ParkingPlace, len(stats.Parking)),
 	}
+	rises, err := s.risingSlots(ctx, stats.At)
+	if err != nil {
+		return nil, err
+	}
 	for i, h := range stats.Handlers {
 		answer.Handlers[i] = HandlerStats{
 			Handler: h.Handler, Paused: h.Paused, Deleted: h.Deleted, Backlog: showBacklog(h.Backlog),
 			OldestDue: someTime(h.OldestDue), OldestParked: someTime(h.OldestParked),
-			Breaker: showBreaker(h.OpenBreaker),
-			Done:    showRate(h.Done), Discarded: showRate(h.Discarded), Failed: showRate(h.Failed),
+			Breaker: showBreaker(h.OpenBreaker), Slots: showSlots(rises[h.HandlerID]),
+			Done: showRate(h.Done), Discarded: showRate(h.Discarded), Failed: showRate(h.Failed),
 			EndToEnd: showPercentiles(h.EndToEnd), Attempt: showPercentiles(h.Attempt),
 		}
 		if !h.OldestDue.IsZero() {

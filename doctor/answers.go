@@ -21,7 +21,7 @@ func (v *verdict) unstored(s *inbox.Source) {
 		severity = severityError
 	}
 	v.report(severity, "source_unstored",
-		fmt.Sprintf("The source %s couldn't store %s (%s): %s", s.Name, countedRequests(&r.Tally), r.Reason, r.Detail),
+		fmt.Sprintf("The source %s couldn't store %s: %s", s.Name, withLatestReason(&r.Tally), r.Detail),
 		"They got 503, so they are lost unless the provider retries. In the database, look for a lock, a full disk or "+
 			"a missing privilege.",
 	).addCommand(psql("SELECT pid, state, wait_event, left(query, 80) FROM pg_stat_activity ORDER BY xact_start"))
@@ -32,6 +32,14 @@ func countedRequests(t *tally.Tally) string {
 		return formatCount(inbox.Count{N: t.Total}, "request at ", "requests until ") + formatTime(t.Last)
 	}
 	return fmt.Sprintf("%d requests from %s to %s", t.Total, formatTime(t.First), formatTime(t.Last))
+}
+
+// withLatestReason is like countedRequests, for a tally that counts several reasons and keeps only the latest.
+func withLatestReason(t *tally.Tally) string {
+	if t.Total == 1 {
+		return countedRequests(t) + " (" + t.Reason + ")"
+	}
+	return countedRequests(t) + ". The latest one (" + t.Reason + ")"
 }
 
 // quarantineLead is how much earlier a request can have arrived than its refusal was counted.
@@ -60,11 +68,14 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 	if r.State != inbox.HealthFailing && r.InARow == 0 && r.ManySince.IsZero() && t.RefusedRatio() < refusedRatio {
 		severity = severityNote
 	}
-	problem := fmt.Sprintf("The source %s has refused %s (%s): %s", s.Name, countedRequests(&r.Tally), r.Reason, advice)
+	problem := fmt.Sprintf("The source %s has refused %s: %s", s.Name, withLatestReason(&r.Tally), advice)
 	first, quarantined := "inboxd quarantine list --source "+s.Name, !t.LastRefused.Before(r.First.Add(-quarantineLead))
 	if t.Refusal != nil && t.Refusal.For == r.Reason {
 		first = "inboxd quarantine get " + strconv.FormatInt(t.Refusal.Request, 10)
 		problem += "; see `" + first + "`"
+	}
+	if quarantined && r.Total > 1 {
+		effect += " Earlier requests may have other reasons; see `inboxd quarantine list --source " + s.Name + "`."
 	}
 	if quarantined {
 		effect += " After you fix the cause, verify the refused requests again."

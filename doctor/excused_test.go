@@ -26,3 +26,19 @@ func TestExcusedFailuresHideNoOutage(t *testing.T) {
 		}
 	}
 }
+
+func TestABacklogNamesAnExcusedFailure(t *testing.T) {
+	t.Parallel()
+	stats := inbox.HandlerStats{HandlerID: 1, Backlog: map[inbox.Status]inbox.Count{inbox.Pending: {N: 900}}}
+	stats.OldestDue = ago(155)
+	h := &inbox.Handler{ID: 1, Concurrency: 10, MaxConcurrency: 64, PassRejected: true}
+	judge := Judge{Handlers: []*inbox.Handler{h}, Vitals: &inbox.Vitals{
+		Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{stats}},
+		Activity: map[int64]inbox.Activity{1: {At: ago(1), DoneAt: ago(1), FailedAt: ago(1), Recent: "++++-+++++"}},
+		Failures: []inbox.LatestFailure{{HandlerID: 1, Status: inbox.Failed, Error: "answered 422"}},
+	}}
+	got := judge.Assess(nil)[0]
+	if got.State != inbox.HealthDegraded || !strings.Contains(got.Findings[0].Effect, "answered 422. Added slots") {
+		t.Errorf("the assessment is %+v, want the excused failure", got)
+	}
+}

@@ -22,6 +22,7 @@ type handlerVitals struct {
 	errors         tally.Errors
 	blocked        int64       // ordering keys that a parked delivery blocks
 	limit          tally.Limit // zero unless a limit applies
+	rises          []tally.Rise
 }
 
 // handlerIndex looks up the measurements of each handler.
@@ -61,7 +62,7 @@ func (index handlerIndex) of(h *inbox.Handler) (m handlerVitals) {
 	m.Activity, m.blocked = index.vitals.Activity[h.ID], index.blocked[h.Name]
 	m.OldestWaiting, m.Skipped, m.Progress = counts.OldestWaiting[h.ID], counts.Skipped[h.ID], counts.Progress[h.ID]
 	m.Types, m.OrderBreaks = counts.Types[h.ID], counts.OrderBreaks[h.ID]
-	m.errors = counts.Errors[h.ID]
+	m.errors, m.rises = counts.Errors[h.ID], counts.Rises[h.ID]
 	if limit := counts.Limits[h.ID]; h.PassRejected && limit.Fewest < h.Concurrency { // a report may predate a change
 		m.limit = limit
 	}
@@ -161,7 +162,7 @@ func (v *verdict) handlerCause(h *inbox.Handler, m *handlerVitals) {
 	case health.Stalled:
 		v.report(severityError, "handler_stalled",
 			fmt.Sprintf("%sis stalled: deliveries are due, and none has succeeded for %s", about, rounded(v.Waited)),
-			m.waiting()+m.latestFailure()+" "+rulesFor(h).stalled).addPing(h)
+			m.waiting()+m.latestFailure(h)+" "+rulesFor(h).stalled).addPing(h)
 	case health.Behind:
 		v.handlerBehind(h, m)
 	case health.TenantsWait:
@@ -188,12 +189,16 @@ func (v *verdict) breakerOpen(h *inbox.Handler, m *handlerVitals) {
 
 const fixThenRetry = " After you fix the handler, retry its deliveries."
 
-// latestFailure returns a sentence about a failed delivery, with a space before it, or "".
-func (m *handlerVitals) latestFailure() string {
-	if m.Backlog[inbox.Failed].N == 0 || m.failed.Error == "" { // a large backlog can hide it from the vitals
+// latestFailure returns a sentence about a failed delivery or an excused failure, with a space before it, or "".
+func (m *handlerVitals) latestFailure(h *inbox.Handler) string {
+	if m.failed.Error == "" { // a large backlog can hide it from the vitals
 		return ""
 	}
-	return " The latest failure was: " + sentence(m.failed.Error)
+	text := " The latest failure was: " + sentence(m.failed.Error)
+	if m.onlyExcused(h) {
+		text += " Added slots may have caused it, so its delivery waits for an extra attempt and doesn't count as failed."
+	}
+	return text
 }
 
 func (v *verdict) handlerSecret(h *inbox.Handler, effect string) {
@@ -217,8 +222,8 @@ func (v *verdict) handlerNotPolled(h *inbox.Handler, m *handlerVitals) {
 		problem = "no worker has polled since " + formatTime(m.PolledAt)
 	}
 	v.report(v.severity(), "handler_not_polled", "The pull handler "+h.Name+" has due deliveries, but "+problem,
-		m.waiting()+m.latestFailure()+" Waiting uses no retries. Start a worker, or check the worker's log, URL and token. "+
-			"If its workers come only now and then, say how often with --pull-every.")
+		m.waiting()+m.latestFailure(h)+" Waiting uses no retries. Start a worker, or check the worker's log, URL and "+
+			"token. If its workers come only now and then, say how often with --pull-every.")
 }
 
 func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
@@ -229,7 +234,7 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
 	}
 	f := v.report(severityWarning, "handler_behind",
 		fmt.Sprintf("The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))),
-		m.waiting()+m.latestFailure())
+		m.waiting()+m.latestFailure(h))
 	if m.failsOften() && f.askAboutAnswers(h, m, m.failed.Error, m.errors.Failed) {
 		return
 	}
@@ -250,6 +255,10 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
 	lacksSlots := h.RateLimit == 0 && unanswered <= time.Minute
 	if lacksSlots && m.limit.Instances > 0 {
 		f.Effect += " inboxd sends it fewer requests at a time, so that they don't time out. " + makeFaster
+		return
+	}
+	if lacksSlots && h.PassRejected && h.MaxConcurrency > h.Concurrency && !rulesFor(h).workers && h.Rate() == 0 {
+		f.adviseOnSlots(h, m.rises)
 		return
 	}
 	rulesFor(h).behind(f, h, unanswered)
@@ -288,8 +297,8 @@ func (v *verdict) sentTwice(h *inbox.Handler, twin string) {
 func (v *verdict) tenantsWait(h *inbox.Handler, m *handlerVitals) {
 	f := v.report(severityWarning, "tenant_waiting",
 		fmt.Sprintf("A tenant of the handler %s has waited for %s", h.Name, rounded(v.now.Sub(m.OldestDue))),
-		m.waiting()+" If only a few tenants wait, they send more than their rate: raise it, or release them. "+
-			"If all wait, the handler is too slow.")
+		m.waiting()+m.latestFailure(h)+" If only a few tenants wait, they send more than their rate: raise it, or "+
+			"release them. If all wait, the handler is too slow.")
 	f.Commands = append(f.Commands, "inboxd handlers tenants "+h.Name)
 }
 
@@ -299,9 +308,11 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 	switch {
 	case v.Extent == health.NoneGetsThrough && !m.DoneAt.IsZero():
 		f.Effect = "No message has got through since " + formatTime(m.DoneAt) + "."
-	case v.Extent != health.NoneGetsThrough && m.Through > 0 && m.Missed > m.Through:
+	case v.Extent != health.NoneGetsThrough && m.Through > 0 && m.Missed > m.Through+m.Waiting:
 		f.Effect = fmt.Sprintf("Only %d of %d recent messages got through at the first attempt.",
-			m.Through, m.Through+m.Missed)
+			m.Through, m.Through+m.Missed+m.Waiting)
+	case v.Extent != health.NoneGetsThrough && m.Failures > m.Successes:
+		f.Effect = fmt.Sprintf("Only %d of its latest %d attempts have succeeded.", m.Successes, m.Successes+m.Failures)
 	}
 	if m.onlyExcused(h) {
 		f.Effect = strings.TrimSpace(f.Effect + " " + m.waiting() + " inboxd keeps trying them. If --max-concurrency has " +

@@ -66,8 +66,7 @@ func alertBehind(f finding, h *inbox.Handler, unanswered time.Duration) {
 
 // raiseLimit suggests a higher rate limit, or more slots if the handler has no such limit.
 func raiseLimit(f finding, h *inbox.Handler) {
-	const manual = "see the manual: docs/handlers.md#a-faster-backlog"
-	change, doubled := "inboxd handlers change "+h.Name, min(2*h.Concurrency, 1000)
+	change, doubled := "inboxd handlers change "+h.Name, min(2*h.Concurrency, maxSlots)
 	f.Effect += " If the handler can take more load, raise its limit."
 	switch {
 	case h.RateLimit > 0:
@@ -75,14 +74,10 @@ func raiseLimit(f finding, h *inbox.Handler) {
 	case !h.PassRejected: // that also changes the order, so it isn't part of the command
 		f.Effect += " With --pass-rejected, --max-concurrency would raise it only while the handler keeps up."
 		f.addCommand(fmt.Sprintf("%s --concurrency %d", change, doubled))
-	case h.MaxConcurrency > h.Concurrency: // only the instances know whether the maximum is the limit
-		f.Effect += fmt.Sprintf(" A higher --max-concurrency helps only if the metric inboxd_handler_slots mostly shows %d. "+
-			"If requests take over %s, only --concurrency or --timeout does. For other causes, %s",
-			h.MaxConcurrency, rounded(h.Timeout/3), manual)
 	default:
 		f.Effect += fmt.Sprintf(" With --max-concurrency, inboxd sends more at a time only while the answers don't slow "+
 			"down or fail. If requests take over %s, raise --concurrency instead. To choose the number, %s",
-			rounded(h.Timeout/3), manual)
+			rounded(h.Timeout/3), slotsManual)
 		f.addCommand(fmt.Sprintf("%s --max-concurrency %d", change, doubled))
 	}
 }

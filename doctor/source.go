@@ -179,7 +179,7 @@ func (v *verdict) unsigned(s *inbox.Source) {
 		return
 	}
 	v.advise(severityNote, "source_refusing",
-		fmt.Sprintf("The source %s has refused %s (%s), although the path token was right",
+		fmt.Sprintf("The source %s has refused %s, although the path token was right. The latest reason was %s",
 			s.Name, countedRequests(t), t.Reason),
 		"It accepts other requests, so the provider may also send a kind of notification that lacks the expected "+
 			"signature. Your app doesn't get those. If it needs them, read the provider's notes. This note ends a day "+

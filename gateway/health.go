@@ -135,8 +135,8 @@ func (w watchedDB) note(task string, started time.Time, err *error) {
 	w.reporter.Note(task, started, *err)
 }
 
-// WatchSlots passes the processor's lowered slots on to the reports.
-func (w watchedDB) WatchSlots(lowered func() map[int64]int) { w.reporter.WatchSlots(lowered) }
+// WatchSlots passes the processor's slots on to the reports.
+func (w watchedDB) WatchSlots(report tally.SlotReport) { w.reporter.WatchSlots(report) }
 
 func (w watchedDB) Claim(
 	ctx context.Context, owner string, token inbox.Token, wants []inbox.Want,

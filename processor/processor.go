@@ -137,7 +137,7 @@ func New(cfg Config) *Processor {
 	p.recorder.lanesAdvanced, p.recorder.claimNext, p.polls.wake = p.Wake, p.claimNext, p.Wake
 	cfg.Metrics.slots.of.Store(p)
 	if watcher, ok := cfg.Store.(optional.SlotWatcher); ok {
-		watcher.WatchSlots(p.loweredSlots)
+		watcher.WatchSlots(p.reportSlots)
 	}
 	return p
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/retries"
 )
 
@@ -95,13 +96,21 @@ func (p *Processor) presentSlots() map[*inbox.Handler]int {
 	return present
 }
 
-// loweredSlots returns, by handler id, the slots of the handlers that get fewer than their concurrency.
-func (p *Processor) loweredSlots() map[int64]int {
-	lowered := make(map[int64]int)
-	for h, slots := range p.presentSlots() {
+// reportSlots implements the argument of optional.SlotWatcher.
+func (p *Processor) reportSlots() (lowered map[int64]int, rising map[int64]tally.Rise) {
+	lowered, rising = make(map[int64]int), make(map[int64]tally.Rise)
+	present := p.presentSlots()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for h, slots := range present {
 		if slots < h.Concurrency {
 			lowered[h.ID] = slots
 		}
+		if state := p.handlers[h.ID]; state != nil && rises(h) {
+			state.limitMu.Lock()
+			rising[h.ID] = state.rise.Report(h, &state.limit, time.Now())
+			state.limitMu.Unlock()
+		}
 	}
-	return lowered
+	return lowered, rising
 }

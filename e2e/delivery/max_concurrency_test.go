@@ -67,4 +67,7 @@ func TestSlotsRise(t *testing.T) {
 		}
 	}
 	rig.Eventually(t, "the slots have fallen", func() bool { return i.Metric(t, slots) == 1 })
+	i.Reported(t, "the statistics have the slots", func() bool {
+		return strings.Contains(strings.Join(strings.Fields(i.Command(t, 0, "stats", "--json")), ""), `"slots":[1]`)
+	})
 }

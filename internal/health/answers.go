@@ -51,11 +51,13 @@ func (v *Verdict) answers(s *inbox.SourceStats) {
 
 // unsigned judges requests that have the path token, but not the provider's signature. Some providers send such a kind
 // beside their webhooks, and only the operator knows whether the app needs it.
+// So they are a failure only if nothing else has ever come, or if they have taken the place of steady traffic.
 func (v *Verdict) unsigned(s *inbox.SourceStats, r Refused) {
-	acceptsOthers := s.LastAccepted.After(r.First) || s.LastAccepted.After(r.Last.Add(-patience))
+	silence, steady := unusualSilence(s.Answers.Before)
+	continues := r.InARow >= inbox.RefusedRun && r.Last.Sub(s.LastAccepted) >= silence && v.recent(r.Last, activeFor)
 	switch {
 	case r.Total == 0:
-	case !acceptsOthers:
+	case s.LastAccepted.IsZero(), steady && continues:
 		v.refusals(s, r, false, patience)
 	case v.recent(r.Last, keptFor):
 		v.Unsigned = r.Tally
@@ -63,6 +65,16 @@ func (v *Verdict) unsigned(s *inbox.SourceStats, r Refused) {
 			v.strangers(s, r)
 		}
 	}
+}
+
+// unusualSilence returns how long traffic must pause to have stopped, and whether it was steady enough to tell. That is
+// ten usual gaps between its requests, but at least two between its active minutes, because requests come in bursts.
+func unusualSilence(t tally.Traffic) (silence time.Duration, steady bool) {
+	if t.Accepted < fewestOfMany || t.Active < 2 || 3*t.Active < t.Minutes {
+		return 0, false
+	}
+	span := time.Duration(t.Minutes) * time.Minute
+	return max(10*span/time.Duration(t.Accepted), 2*span/time.Duration(t.Active)), true
 }
 
 // refusals judges requests that are the provider's, or may be. They are a failure if they are many, if the source has

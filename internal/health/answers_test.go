@@ -24,6 +24,7 @@ var reasons = map[rune]string{
 func TestAnswers(t *testing.T) {
 	t.Parallel()
 	repeat := strings.Repeat
+	steady, minute := repeat("+ ", 36), " "+repeat(". ", 11)
 	f := storetest.New(t)
 	for _, test := range []struct{ name, script, want string }{
 		{"all are taken", "+++ +++ ", "healthy"},
@@ -40,8 +41,19 @@ func TestAnswers(t *testing.T) {
 		{"forgeries beside traffic", repeat("SSSS+SSSS ", 14), "degraded warning lasted"},
 		{"forgeries beside slow traffic", "S S S + " + repeat("S ", 30), "degraded warning lasted"},
 		{"unsigned requests", "+ " + repeat("uuu ", 30), "healthy"},
-		{"unsigned ones with the token", "+ " + repeat("T ", 30), "failing critical lasted"},
+		{"unsigned ones with the token", "+ " + repeat("T ", 30), "degraded note"},
+		{"for a quarter of an hour", "+ " + repeat("T . . . . . ", 32), "degraded warning lasted note"},
 		{"and nothing else ever", "T T ", "failing critical"},
+		{"two, 75 s after a signed one", "+ " + repeat(". ", 14) + "TT " + repeat(". ", 14), "degraded note"},
+		{"two, 75 s after steady traffic", steady + repeat(". ", 14) + "TT " + repeat(". ", 30), "degraded note"},
+		{"many, just after steady traffic", steady + repeat("T ", 16) + repeat(". ", 30), "degraded note"},
+		{"after a burst", repeat(". ", 180) + repeat("++ ", 24) + repeat("T ", 60), "degraded note"},
+		{"a proxy strips the signature", steady + repeat("T ", 28), "failing critical lasted"},
+		{"and does so for an hour", steady + repeat("T . . . . . ", 120), "failing critical lasted"},
+		{"beside unsigned ones", repeat("+T ", 36) + repeat("TT ", 28), "failing critical lasted"},
+		{"of slow traffic", repeat("+"+minute, 16) + repeat("T"+minute, 11), "failing critical lasted"},
+		{"and is fixed", steady + repeat("T ", 28) + "+ ", "healthy note"},
+		{"a wrong secret beside unsigned ones", repeat("+T ", 6) + repeat("ST . . ", 6), "failing critical lasted note"},
 		{"before each signed one", repeat("T+ ", 18), "healthy note"},
 		{"after each signed one", repeat("+T ", 18), "healthy note"},
 		{"after the only signed one", "+TT " + repeat(". ", 30), "degraded note"},
@@ -56,8 +68,10 @@ func TestAnswers(t *testing.T) {
 		{"disabled", "X ", "paused"},
 		{"disabled, and the provider goes on", repeat("X ", 13), "failing critical lasted"},
 	} {
-		f.Exec(t, `TRUNCATE tally`)
-		now := time.Now().Add(time.Minute).Truncate(time.Second) // after the source was created
+		now := time.Now().Add(time.Minute).Truncate(time.Minute) // in the future, so that the database ends no series
+		f.Exec(t, `TRUNCATE tally, traffic`)
+		f.Exec(t, `UPDATE source SET created_at = $1`, now)
+		var accepted []time.Time
 		counters := [2]*tally.Counter{}
 		for i := range counters {
 			counters[i] = tally.NewCounter(func() time.Time { now = now.Add(time.Millisecond); return now })
@@ -68,7 +82,7 @@ func TestAnswers(t *testing.T) {
 			case '+':
 				counters[at].Take(f.SourceID)
 				stats.Accepted, stats.LastAccepted = stats.Accepted+1, now
-				stats.RefusedInARow, stats.Refusal = 0, nil
+				stats.RefusedInARow, stats.Refusal, accepted = 0, nil, append(accepted, now)
 			case '|':
 				at = 1
 			case ' ':
@@ -87,6 +101,9 @@ func TestAnswers(t *testing.T) {
 				}
 			}
 		}
+		f.Exec(t, `INSERT INTO traffic (minute, source_id, handler_id, accepted, refused, done, failed, parked)
+			SELECT date_trunc('minute', at), $1, 0, count(*), 0, 0, 0, 0 FROM unnest($2::timestamptz[]) AS at GROUP BY 1`,
+			f.SourceID, accepted)
 		list, err := health.ReadAnswers(t.Context(), f.Pool, nil, true, []inbox.SourceStats{stats})
 		if err != nil {
 			t.Fatal(err)

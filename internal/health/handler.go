@@ -78,6 +78,8 @@ func (v *Verdict) deliveries(h *inbox.Handler, m *HandlerFacts) {
 		v.attemptsFail(h, m, instant.Latest(firstFailure, since.Add(-reportLag)))
 	case m.mostlyFails():
 		v.attemptsFail(h, m, v.now.Add(-failureDelay))
+	case m.failsInBacklog():
+		v.attemptsFail(h, m, v.now)
 	case v.Waited <= limit(h, m):
 		v.delays(h, m)
 	case v.unpolled(h, m):

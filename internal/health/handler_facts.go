@@ -42,7 +42,12 @@ func (m *HandlerFacts) isToBlame(h *inbox.Handler) bool {
 
 // mostlyFails reports whether most recent messages didn't get through, and retries don't make up for that.
 func (m *HandlerFacts) mostlyFails() bool {
-	return m.Missed > m.Through && m.Missed >= inbox.RefusedRun && m.Stuck > 1
+	return m.Missed > m.Through+m.Waiting && m.Missed >= inbox.RefusedRun && m.Stuck > 1
+}
+
+// failsInBacklog reports whether most of the messages fail whose turn has come.
+func (m *HandlerFacts) failsInBacklog() bool {
+	return m.Failures > m.Successes && m.Failures >= inbox.RefusedRun
 }
 
 // extendedBy returns for how long a worker has kept extending a lease.

@@ -25,6 +25,17 @@ FROM tally AS t JOIN source AS s ON s.id = t.source_id
 WHERE s.deleted_at IS NULL AND s.enabled = @enabled AND (@sources::bigint[] IS NULL OR s.id = ANY (@sources))
   AND NOT (t.kind = 'different' AND s.ignore_different_bodies)`
 
+	// readTrafficBefore reads the history, because a source's recent counts fade while it accepts nothing.
+	readTrafficBefore = `
+SELECT count(*), count(*) FILTER (WHERE t.accepted > 0), coalesce(sum(t.accepted), 0)::bigint
+FROM source AS s
+CROSS JOIN LATERAL generate_series(date_trunc('minute', @last::timestamptz),
+    greatest(date_trunc('minute', s.created_at), @last - @window::interval + interval '1 microsecond'),
+    interval '-1 minute') AS m (minute)
+LEFT JOIN LATERAL (
+    SELECT accepted FROM traffic WHERE minute = m.minute AND source_id = s.id AND handler_id = 0 LIMIT 1) AS t ON true
+WHERE s.id = @source`
+
 	// readHandlerTallies omits skipped messages for a token that may not see all sources: they aren't counted by source.
 	readHandlerTallies = `
 SELECT h.id, h.name, ` + tallyColumns + `
@@ -71,6 +82,13 @@ func ReadAnswers(
 		}
 		return nil
 	})
+	for i := 0; i < len(list) && err == nil; i++ {
+		if s, before := &list[i], &list[i].Answers.Before; s.Answers.Unsigned.InARow > 0 && !s.LastAccepted.IsZero() {
+			err = conn.QueryRow(ctx, readTrafficBefore, pg.Planned, pgx.StrictNamedArgs{
+				"source": s.SourceID, "last": s.LastAccepted, "window": inbox.TrafficWindow,
+			}).Scan(&before.Minutes, &before.Active, &before.Accepted)
+		}
+	}
 	return list, err
 }
 
@@ -111,7 +129,8 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	}
 	rows, _ = conn.Query(ctx, readInstances)
 	instances, err := pgx.CollectRows(rows, scanInstance)
-	v.Counts.Limits = limitsOf(live(instances, v.At))
+	running := live(instances, v.At)
+	v.Counts.Limits, v.Counts.Rises = limitsOf(running), RisesOf(running)
 	if within == nil {
 		v.Counts.Instances = instances
 	}
@@ -130,6 +149,17 @@ func limitsOf(instances []tally.Instance) map[int64]tally.Limit {
 		}
 	}
 	return limits
+}
+
+// RisesOf collects the instances' rising slots, by handler id.
+func RisesOf(instances []tally.Instance) map[int64][]tally.Rise {
+	rises := make(map[int64][]tally.Rise)
+	for _, in := range instances {
+		for handler, rise := range in.Rises {
+			rises[handler] = append(rises[handler], rise)
+		}
+	}
+	return rises
 }
 
 func encode(in *tally.Instance) string {

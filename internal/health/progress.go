@@ -2,6 +2,7 @@ package health
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -14,6 +15,8 @@ import (
 const (
 	shareWindow = 3 * time.Minute
 	shareSample = 5000 // messages
+
+	latestAttempts = 200 // of one handler in a backlog
 
 	typedHandlers = 20 // at most so many handlers have their types measured, which takes four statements each
 
@@ -35,34 +38,62 @@ WHERE 'timeout' IN (
 
 	// readShares looks up what has become of the messages from @first on. If they are too many, it takes one out of
 	// each step ids, at a varying offset, because keys often come in turns. A small sample says nothing about a share.
-	// A delivery that waits in a lane shares the fate of the lane's head.
+	// A delivery that waits in a lane shares the fate of the lane's head. A head only waits if it is untried, or if its
+	// retry has been due since before @since.
 	readShares = `
 WITH fate AS (
     SELECT m.id, step, f.*
     FROM (SELECT max(id) AS last, greatest(max(id) - @first, 0) / @sample + 1 AS step FROM inbox_message) AS span
     CROSS JOIN LATERAL (SELECT n - abs(hashint8(n) % step) AS id FROM generate_series(last, @first, -step) AS n) AS m
     CROSS JOIN LATERAL (
-        SELECT handler_id, source_id, attempts > 1 AS missed, NULL::bigint AS stuck
+        SELECT handler_id, source_id, attempts > 1 AS missed, false AS waits, NULL::bigint AS old_head
         FROM outcome WHERE id = m.id AND finished_at BETWEEN @since AND @now AND result = 'DONE'
         UNION ALL
-        SELECT d.handler_id, d.source_id, true, CASE WHEN head.received_at < @old THEN head.id END
+        SELECT d.handler_id, d.source_id, head.failed, NOT head.failed,
+               CASE WHEN head.received_at < @old THEN head.id END
         FROM delivery AS d
         CROSS JOIN LATERAL (
-            SELECT id, received_at, last_class FROM delivery
+            SELECT id, received_at, last_class,
+                   last_class IS NOT NULL
+                   AND (status NOT IN ('PENDING', 'FAILED') OR next_retry_time >= @since) AS failed
+            FROM delivery
             WHERE handler_id = d.handler_id AND id = coalesce((
                 SELECT l.head FROM lane AS l WHERE d.status = 'WAITING'
                    AND (l.handler_id, l.source_id, l.ordering_key) = (d.handler_id, d.source_id, d.ordering_key)), d.id)
             LIMIT 1) AS head
-        WHERE d.id = m.id AND head.last_class <> 'late'
+        WHERE d.id = m.id AND head.last_class IS DISTINCT FROM 'late'
         OFFSET 0 -- keeps it a lookup by id
     ) AS f
     LIMIT 10 * @sample
 )
-SELECT handler_id, count(*) FILTER (WHERE NOT missed), count(*) FILTER (WHERE missed), count(DISTINCT stuck)
-FROM (SELECT *, min(id) FILTER (WHERE missed) OVER (PARTITION BY handler_id) AS began FROM fate
+SELECT handler_id, count(*) FILTER (WHERE counts AND NOT missed AND NOT waits), count(*) FILTER (WHERE missed),
+       count(*) FILTER (WHERE counts AND waits), count(DISTINCT old_head) FILTER (WHERE missed),
+       bool_or(waits AND old_head IS NOT NULL)
+FROM (SELECT *, id >= min(id) FILTER (WHERE missed) OVER (PARTITION BY handler_id) AS counts FROM fate
       WHERE handler_id = ANY (@handlers) AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))) AS f
-WHERE id >= began
-GROUP BY handler_id, step HAVING step = 1 OR count(*) >= 30`
+GROUP BY handler_id, step HAVING step = 1 OR count(*) FILTER (WHERE counts IS NOT FALSE) >= 30`
+
+	// readLatestAttempts counts the successes and failures among each handler's latest attempts. It omits a failure that
+	// only repeats an earlier one of its delivery, so the retries of a few bad messages don't add up. No index has the
+	// handler, so it searches a limited number of all handlers' attempts.
+	readLatestAttempts = `
+SELECT handler_id, count(*) FILTER (WHERE class IS NULL), count(*) FILTER (WHERE class IS NOT NULL)
+FROM (SELECT *, row_number() OVER (PARTITION BY handler_id ORDER BY finished_at DESC, id DESC) AS n
+      FROM ((SELECT id, handler_id, source_id, finished_at, NULL AS class, 0 AS response_status
+             FROM outcome WHERE finished_at BETWEEN @since AND @now AND result = 'DONE'
+             ORDER BY finished_at DESC, id DESC LIMIT (SELECT 2 * @sample::integer))
+            UNION ALL
+            (SELECT id, handler_id, source_id, finished_at, class, response_status
+             FROM attempt WHERE finished_at BETWEEN @since AND @now AND class <> 'late' AND NOT stale
+             ORDER BY finished_at DESC, id DESC LIMIT (SELECT 2 * @sample::integer))
+            ORDER BY finished_at DESC, id DESC LIMIT 2 * @sample) AS latest
+      WHERE handler_id = ANY (@handlers) AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))) AS r
+WHERE n <= @each AND (class IS NULL OR NOT EXISTS (
+    SELECT FROM attempt AS a
+    WHERE (a.id, a.handler_id) = (r.id, r.handler_id) AND a.finished_at > @since - interval '1 day'
+      AND a.finished_at < r.finished_at AND (a.class, a.response_status) = (r.class, r.response_status)
+    OFFSET 0))
+GROUP BY handler_id`
 )
 
 // measureProgress sets v.Counts.Progress and v.Counts.Types. It reads recent messages only while a handler has several
@@ -103,15 +134,51 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 			return err
 		}
 	}
-	since := v.At.Add(-shareWindow)
-	if args["first"], err = pg.FirstAt(ctx, pool, since); err != nil {
+	return measureShares(ctx, pool, args["sources"].([]int64), suspects, v)
+}
+
+// measureShares finds out how much gets through at the handlers. In a backlog, the recent messages haven't had their
+// turn, so it also reads the latest attempts.
+func measureShares(ctx context.Context, pool pg.Pool, sources, handlers []int64, v *inbox.Vitals) error {
+	since, old := v.At.Add(-shareWindow), v.At.Add(-failureDelay)
+	first, err := pg.FirstAt(ctx, pool, since)
+	if err != nil {
 		return err
 	}
-	args["handlers"], args["sample"] = suspects, shareSample
-	args["since"], args["old"], args["now"] = since, v.At.Add(-failureDelay), v.At
-	rows, _ = pool.Query(ctx, readShares, pg.Planned, args)
-	_, err = pgx.ForEachRow(rows, []any{&id, &p.Through, &p.Missed, &p.Stuck}, func() error {
-		p.Retrying, p.LongestLease, p.TimesOut = all[id].Retrying, all[id].LongestLease, all[id].TimesOut
+	var (
+		id        int64
+		read      tally.Progress
+		waitsLong bool
+		behind    []int64
+	)
+	all := v.Counts.Progress
+	rows, _ := pool.Query(ctx, readShares, pg.Planned, pgx.StrictNamedArgs{
+		"sources": sources, "handlers": handlers, "sample": shareSample,
+		"first": first, "since": since, "old": old, "now": v.At,
+	})
+	fields := []any{&id, &read.Through, &read.Missed, &read.Waiting, &read.Stuck, &waitsLong}
+	_, err = pgx.ForEachRow(rows, fields, func() error {
+		p := all[id]
+		p.Through, p.Missed, p.Waiting, p.Stuck = read.Through, read.Missed, read.Waiting, read.Stuck
+		if all[id] = p; waitsLong {
+			behind = append(behind, id)
+		}
+		return nil
+	})
+	for _, h := range v.Handlers {
+		if !h.OldestDue.IsZero() && h.OldestDue.Before(old) && slices.Contains(handlers, h.HandlerID) {
+			behind = append(behind, h.HandlerID)
+		}
+	}
+	if err != nil || behind == nil {
+		return err
+	}
+	rows, _ = pool.Query(ctx, readLatestAttempts, pg.Planned, pgx.StrictNamedArgs{
+		"sources": sources, "handlers": behind, "sample": shareSample, "each": latestAttempts, "since": since, "now": v.At,
+	})
+	_, err = pgx.ForEachRow(rows, []any{&id, &read.Successes, &read.Failures}, func() error {
+		p := all[id]
+		p.Successes, p.Failures = read.Successes, read.Failures
 		all[id] = p
 		return nil
 	})

@@ -36,7 +36,9 @@ func TestProgress(t *testing.T) {
 	f.Exec(t, `UPDATE delivery SET retry_count = 1, lease_until = claimed_at + '1 h' WHERE status = 'PROCESSING'`)
 	f.Exec(t, `UPDATE delivery SET received_at = received_at - interval '40 s'`)
 	defer f.Exec(t, `UPDATE delivery SET received_at = received_at + interval '40 s'`)
-	want := tally.Progress{Retrying: 1, LongestLease: time.Hour, Through: 1, Missed: 4, Stuck: 2}
+	want := tally.Progress{
+		Retrying: 1, LongestLease: time.Hour, Through: 1, Missed: 4, Waiting: 2, Stuck: 2, Successes: 3, Failures: 2,
+	}
 	if got := progress(t, f, nil); got != want {
 		t.Errorf("the progress is %+v, want %+v", got, want)
 	}

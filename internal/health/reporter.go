@@ -46,15 +46,15 @@ type Reporter struct {
 	self        tally.Instance
 	faultsSince time.Time // when self.Faults last changed; zero if they are those of the start
 	failures    map[string]tally.Failure
-	instances   []tally.Instance     // as of the last report
-	reported    time.Time            // by Go's clock
-	slots       func() map[int64]int // nil if the instance has no processor
-	predecessor time.Time            // see Predecessor
-	sawOutage   bool                 // the database had failed before the first report
+	instances   []tally.Instance // as of the last report
+	reported    time.Time        // by Go's clock
+	slots       tally.SlotReport // nil if the instance has no processor
+	predecessor time.Time        // see Predecessor
+	sawOutage   bool             // the database had failed before the first report
 }
 
 // WatchSlots makes each report include the result of slots; see tally.Instance.
-func (r *Reporter) WatchSlots(slots func() map[int64]int) {
+func (r *Reporter) WatchSlots(slots tally.SlotReport) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.slots = slots
@@ -165,7 +165,7 @@ func (r *Reporter) describe() tally.Instance {
 	maps.DeleteFunc(r.failures, func(_ string, f tally.Failure) bool { return now.Sub(f.Until) > patience })
 	r.self.At, r.self.Ready, r.self.Faults, r.self.Tasks = now, ready, faults, r.Tasks()
 	if r.slots != nil {
-		r.self.Slots = r.slots()
+		r.self.Slots, r.self.Rises = r.slots()
 	}
 	for name, t := range r.self.Tasks {
 		t.Error = inbox.ErrorText(t.Error)

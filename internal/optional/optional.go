@@ -10,6 +10,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/browse"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
@@ -108,8 +109,8 @@ type PendingClaimer interface {
 
 // SlotWatcher extends processor.Store. Through it, health learns of the limits of internal/retries.
 type SlotWatcher interface {
-	// WatchSlots is called once. The Store may call lowered at any time afterwards.
-	WatchSlots(lowered func() map[int64]int)
+	// WatchSlots is called once. The Store may call report at any time afterwards.
+	WatchSlots(report tally.SlotReport)
 }
 
 // HeadStore extends processor.PullStore. Without it, all claimed messages are loaded.

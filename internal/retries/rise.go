@@ -7,6 +7,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/instant"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
 const (
@@ -19,6 +20,7 @@ const (
 	restAnswers  = 150 // a rest lasts as long as this many answers, and at least a minute
 	afterOutage  = 10 * time.Second
 	afterSetback = 15 * time.Minute
+	unusedAfter  = 10 * time.Second // slots that haven't been full for this long are reported as unused
 
 	// Failures per accepted message. More than the usual ones end a rise, and more than tolerated are an outage.
 	unnoticedFailures, toleratedFailures = 0.01, 0.2
@@ -34,6 +36,10 @@ const (
 	Overdue         Setback = "a request took over a third of the timeout"
 )
 
+var obstacles = map[Setback]tally.Obstacle{
+	TooManyRequests: tally.Throttled, MoreFailures: tally.Failures, Overdue: tally.SlowRequest,
+}
+
 // Rise raises a handler's slots from its concurrency towards its max_concurrency. After each round of answers that are
 // as quick as those with the concurrency, the slots may double. Then it rests and begins again, so it keeps no
 // measurement that could become outdated. The zero Rise is ready.
@@ -48,6 +54,7 @@ type Rise struct {
 
 	ceiling      int // what a setback has left
 	ceilingUntil time.Time
+	ceilingFor   Setback
 }
 
 // climb is what a Rise forgets when it begins again.
@@ -56,6 +63,7 @@ type climb struct {
 	former        int // the slots before the latest doubling
 	base, current round
 	restUntil     time.Time
+	obstacle      tally.Obstacle // what has last stopped or delayed it
 }
 
 // Request is a request in flight.
@@ -76,6 +84,26 @@ func (r *Rise) Slots(h *inbox.Handler, now time.Time) int {
 	return max(min(r.slots, h.MaxConcurrency), h.Concurrency)
 }
 
+// Report describes the slots for operators. limit is the handler's Limit.
+func (r *Rise) Report(h *inbox.Handler, limit *Limit, now time.Time) tally.Rise {
+	risen := r.Slots(h, now)
+	report := tally.Rise{Slots: limit.Slots(h, risen)}
+	switch {
+	case report.Slots < risen:
+		report.Obstacle = tally.SlowRequest
+	case len(r.inFlight) < risen && now.Sub(r.fullAt) > unusedAfter:
+		report.Obstacle = tally.SlotsUnused
+	case risen >= h.MaxConcurrency:
+	case now.Before(r.ceilingUntil) && r.ceiling < h.MaxConcurrency:
+		report.Obstacle = obstacles[r.ceilingFor]
+	case len(r.inFlight) > 0 && now.Sub(r.inFlight[0].at) > h.Timeout/3:
+		report.Obstacle = tally.SlowRequest
+	default:
+		report.Obstacle = r.obstacle
+	}
+	return report
+}
+
 // Send notes a request with a body of that size. The caller must pass it to Observe.
 func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 	request := Request{at: now, slots: r.Slots(h, now), bytes: bytes, added: len(r.inFlight) >= h.Concurrency}
@@ -89,9 +117,9 @@ func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 	}
 	switch {
 	case r.bytes >= riseBytes:
-		r.slots, r.goal = min(r.slots, riseBytes/(r.bytes/len(r.inFlight))), 0
+		r.slots, r.goal, r.obstacle = min(r.slots, riseBytes/(r.bytes/len(r.inFlight))), 0, tally.LargeBodies
 	case full && request.slots < r.goal && r.current.accepted >= request.slots/2:
-		r.slots, r.current = min(request.slots+riseStep, r.goal), round{since: now}
+		r.slots, r.current, r.obstacle = min(request.slots+riseStep, r.goal), round{since: now}, ""
 	}
 	return request
 }
@@ -157,7 +185,7 @@ func (r *Rise) judge(h *inbox.Handler, slots int, oldest Request, now time.Time)
 	complete := r.current.complete(slots, now) && !oldest.at.Before(r.current.since)
 	switch {
 	case risen && r.current.slowerThan(&r.base, complete):
-		r.slots, r.former = min(r.former, slots), 0
+		r.slots, r.former, r.obstacle = min(r.former, slots), 0, tally.SlowerRisen
 		r.rest(now)
 	case !complete:
 		return
@@ -185,11 +213,13 @@ func (r *Rise) retreat(why Setback, request Request, now time.Time) Setback {
 		return r.setBack(why, request.slots/2, now)
 	}
 	r.beginAgain(now.Add(afterOutage))
+	r.obstacle = obstacles[why]
 	return ""
 }
 
 // setBack returns why, unless it only continues the latest setback.
 func (r *Rise) setBack(why Setback, ceiling int, now time.Time) Setback {
+	r.ceilingFor = why
 	if now.Before(r.ceilingUntil) {
 		if ceiling >= r.ceiling || now.Before(r.current.since) {
 			why = ""

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/retries"
 )
 
@@ -54,6 +55,33 @@ func TestRise(t *testing.T) {
 				t.Errorf("want %g times the rate, at most 1.5 times the wait, and under 0.5 %% of further failures", test.rate)
 			}
 		})
+	}
+}
+
+func TestReportSaysWhySlotsStayLow(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		app  busyApp
+		want tally.Obstacle
+	}{
+		"enough workers":  {busyApp{}, ""},
+		"six workers":     {busyApp{workers: 6}, tally.SlowerRisen},
+		"answers 429":     {busyApp{connections: 14, beyond: 429}, tally.Throttled},
+		"answers 500":     {busyApp{connections: 14, beyond: 500}, tally.Failures},
+		"rejects half":    {busyApp{rejected: 0.5}, tally.Failures},
+		"answers of 12 s": {busyApp{takes: 12 * time.Second}, tally.SlowRequest},
+		"large bodies":    {busyApp{bytes: 4 << 20}, tally.LargeBodies},
+	} {
+		b := startBacklog(test.app, 64, 1).runFor(50 * time.Second)
+		s := b.senders[0]
+		got := s.rise.Report(&b.settings, &s.limit, b.time())
+		if got.Obstacle != test.want || got.Slots != b.slots(s) || (got.Slots == 64) != (test.want == "") {
+			t.Errorf("%s: the report is %+v, want the obstacle %q", name, got, test.want)
+		}
+		b.paused = true
+		if got := s.rise.Report(&b.settings, &s.limit, b.runFor(30*time.Second).time()); got.Obstacle != tally.SlotsUnused {
+			t.Errorf("%s: without requests, the report is %+v", name, got)
+		}
 	}
 }
 

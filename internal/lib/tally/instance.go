@@ -16,7 +16,31 @@ type Instance struct {
 
 	// Slots has, by handler id, how many requests the instance sends at a time, if that is below the concurrency.
 	Slots map[int64]int `json:"slots,omitempty"`
+	// Rises has, by handler id, the slots of the handlers that have a max_concurrency.
+	Rises map[int64]Rise `json:"rises,omitempty"`
 }
+
+// SlotReport returns an instance's Slots and Rises.
+type SlotReport func() (lowered map[int64]int, rises map[int64]Rise)
+
+// Rise describes the slots that one instance has for a handler with a max_concurrency.
+type Rise struct {
+	Slots    int      `json:"slots"`
+	Obstacle Obstacle `json:"obstacle,omitempty"` // "" if the slots are at the maximum, or on their way to it
+}
+
+// Obstacle is the reason why a handler's slots don't rise.
+type Obstacle string
+
+// The obstacles.
+const (
+	SlotsUnused Obstacle = "unused"    // the present slots aren't all in use
+	Throttled   Obstacle = "throttled" // the handler has answered 429
+	Failures    Obstacle = "failures"  // many requests have failed, or more than before a rise
+	SlowRequest Obstacle = "slow"      // a request has taken over a third of the timeout
+	SlowerRisen Obstacle = "slower"    // the answers have slowed down with more slots
+	LargeBodies Obstacle = "large"     // the bodies in flight need too much memory
+)
 
 // Task has the latest results of a running background task.
 type Task struct {
