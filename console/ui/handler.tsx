@@ -95,6 +95,11 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
         {h.pull ? (
           <Fact word="Latest poll">{h.polled_at === undefined ? 'never' : <Time at={h.polled_at} relative />}</Fact>
         ) : null}
+        {s?.slots === undefined || h.max_concurrency === undefined ? null : (
+          <Fact word="Slots">
+            {s.slots.join(', ')} <small>of {h.max_concurrency} per instance</small>
+          </Fact>
+        )}
         <Fact word="Delivered/min">{s === undefined ? '–' : rate(s.done)}</Fact>
         <Fact word="Failed attempts/min">
           {s === undefined ? '–' : rate(s.failed)} <small>5 min average</small>
