@@ -20,6 +20,7 @@ func TestAnErrorStaysSmall(t *testing.T) {
 		return strings.Join(list, ",")
 	}
 	nulls := strings.Repeat("null,", 4999) + "null"
+	entries := many(`{"name":"h%d","f":1}`)
 	for name, test := range map[string]struct {
 		path, body, ending string
 		status, most       int
@@ -27,7 +28,7 @@ func TestAnErrorStaysSmall(t *testing.T) {
 		"unknown fields": {"handlers", "{" + many(`"f%d":1`) + "}", "listed: 4980)", 400, 20_000},
 		"a long name":    {"handlers", `{"` + strings.Repeat("<", 500_000) + `":1}`, "", 400, 5000},
 		"nulls":          {"handlers", `{"sources":[` + nulls + `]}`, "listed: 4000)", 400, 100_000},
-		"many entries":   {"apply", `{"handlers":[` + many(`{"name":"h%d","f":1}`) + "]}", ")", 422, 300_000},
+		"many entries":   {"apply", `{"owner":"a","handlers":[` + entries + "]}", ")", 422, 300_000},
 		"unknown settings": {
 			"sources", `{"name":"x","provider":"none","settings":{` + many(`"f%d":1`) + "}}", "", 422, 300_000,
 		},
