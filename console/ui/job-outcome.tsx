@@ -37,8 +37,14 @@ export function counts(job: Job): string {
           [o.uncounted, 'are not counted yet']
         ]
   const none = job.status === 'running' ? 'No delivery has matched so far.' : 'No delivery matched.'
-  return tallied('delivery', [...parts, [job.skipped, 'were skipped']]) || none
+  const text = tallied('delivery', [...parts, [job.skipped, 'were skipped']]) || none
+  const earlier = failedEarlier(job)
+  return earlier === 0 ? text : `${text} That is the present state: ${count(earlier)} had first failed again.`
 }
+
+// failedEarlier counts the deliveries that failed after the job, but aren't failed or parked now.
+const failedEarlier = ({ outcome: o }: Job): number =>
+  o === undefined ? 0 : Math.max(0, o.first_attempt_failed - o.failed - o.parked)
 
 function verdict(job: Job): [tone: string, word: string] | undefined {
   const o = job.outcome
@@ -52,7 +58,7 @@ function verdict(job: Job): [tone: string, word: string] | undefined {
   if (o === undefined || o.expired > 0) return ['quiet', 'Finished']
   const owed = job.moved - (o.superseded ?? 0)
   if (o.delivered < owed) return ['note', o.delivered > 0 ? 'Partly succeeded' : 'Not delivered']
-  return ['good', 'Succeeded']
+  return ['good', failedEarlier(job) > 0 ? 'Succeeded later' : 'Succeeded']
 }
 
 // Verdict shows a job's overall result, and its progress while it runs.
