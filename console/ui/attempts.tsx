@@ -8,11 +8,13 @@ import { capital, count } from './lib/format'
 import { useLoad } from './lib/load'
 import { Crumbs, ErrorBox, Listed, Pagination } from './lib/page'
 import { link, navigate } from './lib/router'
+import { useScan } from './lib/scan'
 import { Status } from './lib/status'
 import { Table } from './lib/table'
 import { Time } from './lib/time'
 
 const path = '/messages/attempts'
+const limit = 50
 
 interface Attempt {
   message: string
@@ -61,15 +63,16 @@ export function Attempts({ query }: { query: URLSearchParams }): JSX.Element {
       )
     return Promise.all([total(false), total(true)])
   }, key)
-  const list = useLoad(
-    async signal => {
-      const page = await read(failed, { ...filter, cursor, limit: 50 }, signal)
+  const list = useScan(
+    async (from = cursor, signal) => {
+      const page = await read(failed, { ...filter, cursor: from, limit }, signal)
       const items = page.items.filter(a => a.counts)
       const messages = [...new Set(items.map(a => a.message))].join()
       const found = messages === '' ? [] : (await call('get', '/messages', { query: { messages }, signal })).items
-      return { ...page, items, messages: new Map(found.map(m => [m.id, m])) }
+      return { ...page, items: items.map(a => ({ attempt: a, message: found.find(m => m.id === a.message) })) }
     },
-    key + result + cursor
+    key + result + cursor,
+    limit
   )
   const set = (change: Filter) => navigate(link(path, { ...filter, result, ...change }).slice(link('').length), true)
   const { from, to, ...subject } = filter
@@ -109,13 +112,10 @@ export function Attempts({ query }: { query: URLSearchParams }): JSX.Element {
         )}
       </div>
       <ErrorBox error={totals.error} retry={totals.reload} />
-      <Listed
-        of={list}
-        none={list.data?.next === undefined ? 'No attempt had this result in this time.' : 'Older attempts may match.'}
-      >
+      <Listed of={list} none={`No ${cursor ? 'older ' : ''}attempt had this result in this time.`}>
         <Table words={['Finished', 'Message', 'Handler', 'Answer', 'Current status']}>
           {list.data?.items.map((a, n) => (
-            <Row key={n} of={a} message={list.data!.messages.get(a.message)} />
+            <Row key={n} of={a.attempt} message={a.message} />
           ))}
         </Table>
       </Listed>

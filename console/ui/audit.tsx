@@ -5,9 +5,9 @@ import { ErasureCells, JobCells } from './audit-jobs'
 import { actionWords, changedFields, entryWords } from './audit-words'
 import { Chip, Choice } from './filters'
 import { capital } from './lib/format'
-import { useLoad } from './lib/load'
 import { Listed, Pagination } from './lib/page'
 import { link, navigate } from './lib/router'
+import { useScan } from './lib/scan'
 import { Columns } from './lib/table'
 import { inUTC, Time } from './lib/time'
 import { Compare } from './payload'
@@ -58,11 +58,13 @@ const startOf = (day: string, more = 0): string | undefined => {
   return at.toISOString()
 }
 
+const limit = 50
+
 // readPage continues past the empty pages that a large job leaves, but not through the whole log.
 async function readPage(query: GetOptions<'/audit'>['query'], signal: AbortSignal): Promise<Schemas['AuditList']> {
   let page: Schemas['AuditList'] = { items: [], next: query?.cursor }
   for (let n = 0; n < 10; n++) {
-    page = await call('get', '/audit', { query: { ...query, cursor: page.next, limit: 50 }, signal })
+    page = await call('get', '/audit', { query: { ...query, cursor: page.next, limit }, signal })
     if (page.items.length > 0 || page.next === undefined) break
   }
   return page
@@ -83,9 +85,10 @@ export function Audit({ query }: { query: URLSearchParams }): JSX.Element {
   // A job is one row, unless the filter asks for what it did to single deliveries or messages.
   const summary =
     (filter.job ?? filter.message) === undefined && !/^(delivery|message|quarantine)\./.test(filter.action ?? '')
-  const list = useLoad(
-    signal => readPage({ ...filter, summary, cursor }, signal),
+  const list = useScan(
+    (from = cursor, signal) => readPage({ ...filter, summary, cursor: from }, signal),
     JSON.stringify([filter, cursor]),
+    limit,
     cursor === undefined ? 10000 : 0
   )
   const set = (change: Record<string, string | undefined>) =>
@@ -142,8 +145,8 @@ export function Audit({ query }: { query: URLSearchParams }): JSX.Element {
       <Listed
         of={list}
         none={
-          list.data?.next !== undefined
-            ? 'No match in the latest changes. Older changes may match.'
+          cursor !== undefined
+            ? 'There are no older changes in this list.'
             : any
               ? 'No changes match these filters.'
               : 'There are no changes yet.'

@@ -4,9 +4,9 @@ import { call, type Schemas } from './api'
 import { endings, selectionText } from './job-text'
 import { ConfirmButton } from './lib/action-dialog'
 import { plural, tallied } from './lib/format'
-import { useGet } from './lib/load'
-import { ErrorBox } from './lib/page'
+import { ErrorBox, Stopped } from './lib/page'
 import { link } from './lib/router'
+import { useList } from './lib/scan'
 import { Mark } from './lib/status'
 import { Columns } from './lib/table'
 import { Time } from './lib/time'
@@ -20,11 +20,11 @@ const shownLeft = 10
 export function Erasures({ me }: { me: Me }): JSX.Element | null {
   const [quick, setQuick] = useState(false)
   const [cursor, setCursor] = useState<string>()
-  const list = useGet('/erasures', { query: { limit: 10, cursor } }, quick ? 1000 : 10000)
+  const list = useList('/erasures', { query: { limit: 10, cursor } }, quick ? 1000 : 10000)
   const items = list.data?.items ?? []
   const running = items.some(e => e.status === 'running')
   useEffect(() => setQuick(running), [running])
-  if (items.length === 0) return <ErrorBox error={list.error} retry={list.reload} />
+  if (items.length === 0 && !list.stopped) return <ErrorBox error={list.error} retry={list.reload} />
   return (
     <section aria-labelledby="erasures">
       <h2 id="erasures">Erasures</h2>
@@ -67,6 +67,7 @@ export function Erasures({ me }: { me: Me }): JSX.Element | null {
           ))}
         </tbody>
       </table>
+      <Stopped of={list} />
       <nav class="pages" aria-label="More erasures">
         {cursor === undefined ? null : (
           <button type="button" onClick={() => setCursor(undefined)}>

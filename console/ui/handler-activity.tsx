@@ -3,20 +3,20 @@ import { type ComponentChildren, type JSX, useState } from 'view'
 import type { Schemas } from './api'
 import { AnswerBody, answerText } from './lib/answer'
 import { capital, shortDuration } from './lib/format'
-import type { Loaded } from './lib/load'
-import { ErrorBox, Listed } from './lib/page'
+import { ErrorBox, Listed, Stopped } from './lib/page'
 import { link } from './lib/router'
+import type { Scan } from './lib/scan'
 import { Section } from './lib/section'
 import { Mark, Status } from './lib/status'
 import { Table } from './lib/table'
 import { Time } from './lib/time'
 import { Ping } from './ping'
 
-type Failed = Loaded<Schemas['AttemptList']>
+type Failed = Scan<Schemas['AttemptList']['items'][number]>
 
 interface AnswerProps {
   failed: Failed
-  done: Loaded<Schemas['OutcomeList']>
+  done: Scan<Schemas['OutcomeEntry']>
   unresolved: boolean // some deliveries have failed or are parked
   ping: string | undefined // the handler's name, if the user can ping it
   children?: ComponentChildren // the other buttons
@@ -34,7 +34,18 @@ export function LatestAnswer({ failed, done, unresolved, ping, children }: Answe
   const outdated = pinged !== undefined && (pinged.ok ? failedAt : doneAt) > pinged.at
   const reachable = pinged?.ok === true && !outdated && failure !== undefined && !recovered
   const loaded = failed.data !== undefined && done.data !== undefined
-  const complete = failed.data?.next === undefined && done.data?.next === undefined
+  // The two scans reach back to different times. One that has found nothing may have stopped before the latest answer.
+  // But a failure after the latest success would have left its delivery unresolved.
+  const unsure = [...(failure || (success && !unresolved) ? [] : [failed]), ...(success ? [] : [done])].filter(
+    scan => scan.stopped
+  )
+  const search = {
+    stopped: unsure.length > 0,
+    searching: unsure.some(scan => scan.searching),
+    further: () => {
+      for (const scan of unsure) scan.further()
+    }
+  }
   return (
     <section class="latest" aria-label="Latest answer">
       <div>
@@ -58,9 +69,14 @@ export function LatestAnswer({ failed, done, unresolved, ping, children }: Answe
             <Answer of={failure.attempt} message={failure.message} past={recovered || reachable} />
           </>
         ) : null}
-        {loaded && failure === undefined && success === undefined ? (
-          <p class="quiet">{complete ? 'The handler has no attempts yet.' : 'The handler has no recent attempts.'}</p>
-        ) : null}
+        {!loaded || failure !== undefined || success !== undefined || search.stopped ? null : (
+          <p class="quiet">
+            {(failed.data?.next ?? done.data?.next) === undefined
+              ? 'The handler has no attempts yet.'
+              : 'The latest deliveries were finished without an answer.'}
+          </p>
+        )}
+        {loaded ? <Stopped of={search} text="The search for the latest answer stopped early." /> : null}
       </div>
       <div class="buttons">
         {ping && <Ping name={ping} done={({ ok }) => setPinged({ ok, at: Date.now() })} hidden={outdated} />}
@@ -102,7 +118,9 @@ function Answer({
   )
 }
 
-export function RecentDeliveries({ name, list }: { name: string; list: Loaded<Schemas['DeliveryList']> }): JSX.Element {
+export const recentDeliveries = 6
+
+export function RecentDeliveries({ name, list }: { name: string; list: Scan<Schemas['Delivery']> }): JSX.Element {
   const all = (
     <a class="link" href={link('/messages', { handler: name })}>
       Show all
@@ -110,12 +128,9 @@ export function RecentDeliveries({ name, list }: { name: string; list: Loaded<Sc
   )
   return (
     <Section title="Recent deliveries" buttons={all}>
-      <Listed
-        of={list}
-        none={list.data?.next === undefined ? 'There are no deliveries yet.' : 'There are no recent deliveries.'}
-      >
+      <Listed of={list} none="There are no deliveries yet.">
         <Table words={['Status', 'Message', 'Source', 'Answer', 'Received']}>
-          {list.data?.items.map(d => (
+          {list.data?.items.slice(0, recentDeliveries).map(d => (
             <tr key={d.id}>
               <td>
                 <Status of={d.status} />
@@ -183,6 +198,7 @@ export function Failures({ list }: { list: Failed }): JSX.Element | null {
           })}
         </Table>
       </div>
+      <Stopped of={list} />
     </Section>
   )
 }

@@ -5,7 +5,7 @@ import { entryWords } from './audit-words'
 import { TrafficCharts } from './charts'
 import { DeleteSection } from './delete'
 import { Findings } from './findings'
-import { Failures, LatestAnswer, RecentDeliveries } from './handler-activity'
+import { Failures, LatestAnswer, RecentDeliveries, recentDeliveries } from './handler-activity'
 import { WaitingTenants } from './handler-bursts'
 import { Host, hostOf } from './handler-host'
 import { HandlerSecrets } from './handler-secrets'
@@ -19,8 +19,9 @@ import { ActionDialog } from './lib/action-dialog'
 import { capital, count, rate, shortDuration } from './lib/format'
 import { lazy } from './lib/lazy'
 import { useGet } from './lib/load'
-import { Crumbs, ErrorBox, LoadingPage } from './lib/page'
+import { Crumbs, ErrorBox, Listed, LoadingPage } from './lib/page'
 import { link } from './lib/router'
+import { useList, useScan } from './lib/scan'
 import { Section } from './lib/section'
 import { Fact } from './lib/table'
 import { Time } from './lib/time'
@@ -35,9 +36,9 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
   const handler = useGet('/handlers/{name}', { path: { name } }, 5000)
   const stats = useGet('/stats', { query: { only_handler: name, top: 5 } }, 5000)
   const causes = useGet('/parked', { query: { handler: name } }, 5000)
-  const deliveries = useGet('/deliveries', { query: { handler: name, limit: 6 } }, 5000)
-  const failed = useGet('/attempts', { query: { handler: name, limit: 100 } }, 5000)
-  const done = useGet('/outcomes', { query: { handler: name, result: 'DONE', limit: 10 } }, 5000)
+  const deliveries = useList('/deliveries', { query: { handler: name, limit: recentDeliveries } }, 5000)
+  const failed = useList('/attempts', { query: { handler: name, limit: 100 } }, 5000)
+  const done = useList('/outcomes', { query: { handler: name, result: 'DONE', limit: 10 } }, 5000)
   const [ask, setAsk] = useState<[Action, Schemas['JobFilter']]>()
   const h = handler.data
   if (h === undefined)
@@ -183,26 +184,34 @@ const percentiles = (p: Stats['attempt']): string | JSX.Element =>
     </>
   )
 
-// AuditEntries lists the audit entries of the handler.
+const shownChanges = 10
+
+// AuditEntries lists the audit entries of the handler. Only the action tells them from those of a source or a token
+// with the same name.
 function AuditEntries({ name }: { name: string }): JSX.Element {
-  const list = useGet('/audit', { query: { object: name, limit: 10 } })
+  const read = async (cursor: string | undefined, signal: AbortSignal) => {
+    const page = await call('get', '/audit', { query: { object: name, cursor, limit: 100 }, signal })
+    return { ...page, items: page.items.filter(e => e.action.startsWith('handler.')) }
+  }
+  const list = useScan(read, name, shownChanges)
   const text = (of: unknown) => JSON.stringify(of ?? {})
   return (
     <Section title="Changes">
-      <ErrorBox error={list.error} retry={list.reload} />
-      <ul class="changes">
-        {list.data?.items.map(e => (
-          <li key={e.id}>
-            <details>
-              <summary>
-                <Time at={e.at} /> <b>{capital(entryWords(e)[1])}</b> by {e.actor}
-                {e.reason === undefined ? null : <small> {e.reason}</small>}
-              </summary>
-              <Compare now={text(e.after)} before={text(e.before)} />
-            </details>
-          </li>
-        ))}
-      </ul>
+      <Listed of={list} none="The audit has no changes of this handler.">
+        <ul class="changes">
+          {list.data?.items.slice(0, shownChanges).map(e => (
+            <li key={e.id}>
+              <details>
+                <summary>
+                  <Time at={e.at} /> <b>{capital(entryWords(e)[1])}</b> by {e.actor}
+                  {e.reason === undefined ? null : <small> {e.reason}</small>}
+                </summary>
+                <Compare now={text(e.after)} before={text(e.before)} />
+              </details>
+            </li>
+          ))}
+        </ul>
+      </Listed>
     </Section>
   )
 }

@@ -4,9 +4,9 @@ import { Chip, Choice } from './filters'
 import { withTimes } from './findings'
 import { IncidentSeverity } from './health'
 import { count } from './lib/format'
-import { useGet } from './lib/load'
 import { Listed, Pagination } from './lib/page'
 import { link, navigate } from './lib/router'
+import { useList } from './lib/scan'
 import { Table } from './lib/table'
 import { Time } from './lib/time'
 
@@ -19,7 +19,7 @@ export function Incidents({ query }: { query: URLSearchParams }): JSX.Element {
   const q = (name: string) => query.get(name) || undefined
   const filter = { state: q('state') as 'open' | 'closed' | undefined, source: q('source'), handler: q('handler') }
   const cursor = q('cursor')
-  const list = useGet('/incidents', { query: { ...filter, cursor } }, cursor === undefined ? 10000 : 0)
+  const list = useList('/incidents', { query: { ...filter, cursor, limit: 50 } }, cursor === undefined ? 10000 : 0)
   const set = (change: Record<string, string | undefined>) =>
     navigate(link('/incidents', { ...filter, ...change }).slice(link('').length), true)
   return (
@@ -35,7 +35,13 @@ export function Incidents({ query }: { query: URLSearchParams }): JSX.Element {
       </div>
       <Listed
         of={list}
-        none={Object.values(filter).some(Boolean) ? 'No incidents match these filters.' : 'There are no incidents.'}
+        none={
+          cursor
+            ? 'There are no older incidents in this list.'
+            : Object.values(filter).some(Boolean)
+              ? 'No incidents match these filters.'
+              : 'There are no incidents.'
+        }
       >
         <div class="incidents">
           <Table words={['Severity', 'Subject', 'Summary', 'Began', 'Closed']} numbers={['Affected']}>

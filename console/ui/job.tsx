@@ -7,9 +7,9 @@ import { CancelJob, useJob } from './job-progress'
 import { commandOf, conditionsOf, handlersOf, titleOf } from './job-text'
 import { Command } from './lib/copy'
 import { count } from './lib/format'
-import { useLoad } from './lib/load'
-import { Crumbs, ErrorBox, Loading } from './lib/page'
+import { Crumbs, ErrorBox, Listed, Loading } from './lib/page'
 import { link } from './lib/router'
+import { useScan } from './lib/scan'
 import { Status } from './lib/status'
 import { Columns, Fact } from './lib/table'
 import { Time } from './lib/time'
@@ -87,18 +87,18 @@ export function JobPage({ id, me }: { id: string; me: Me }): JSX.Element {
   )
 }
 
+const limit = 20
+
 // JobDeliveries lists the deliveries that a job has moved or skipped, with their current status.
 function JobDeliveries({ job, skipped }: { job: Job; skipped: boolean }): JSX.Element {
   const [cursors, setCursors] = useState<string[]>([])
   const cursor = cursors.at(-1)
   const n = skipped ? job.skipped : job.moved
-  const list = useLoad(
-    signal =>
-      call('get', '/deliveries', {
-        query: { job: job.id, skipped, limit: 20, ...(cursor === undefined ? {} : { cursor }) },
-        signal
-      }),
-    `${job.id} ${skipped} ${cursor} ${counts(job)}`
+  const list = useScan(
+    (from = cursor, signal) =>
+      call('get', '/deliveries', { query: { job: job.id, skipped, limit, cursor: from }, signal }),
+    `${job.id} ${skipped} ${cursor} ${counts(job)}`,
+    limit
   )
   const name = skipped ? 'Skipped' : changes[job.action]
   return (
@@ -108,9 +108,23 @@ function JobDeliveries({ job, skipped }: { job: Job; skipped: boolean }): JSX.El
       </h2>
       {skipped ? (
         <p class="hint">Their status had changed before the job reached them, or the database rejected them.</p>
-      ) : null}
-      <ErrorBox error={list.error} retry={list.reload} />
-      {n === 0 ? <p class="empty">None so far.</p> : <Deliveries items={list.data?.items ?? []} />}
+      ) : job.outcome === undefined || n === 0 ? null : (
+        <p class="hint">Each status is the present one, which a later retry or replay may have changed.</p>
+      )}
+      <Listed
+        of={list}
+        none={
+          n === 0
+            ? 'None so far.'
+            : cursor
+              ? 'There are no older ones.'
+              : list.busy
+                ? 'Loading…'
+                : 'They are no longer stored.'
+        }
+      >
+        <Deliveries items={list.data?.items ?? []} />
+      </Listed>
       <div class="pages">
         {cursors.length === 0 ? null : (
           <button type="button" onClick={() => setCursors(c => c.slice(0, -1))}>

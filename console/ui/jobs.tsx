@@ -4,9 +4,9 @@ import { busy, counts, Verdict } from './job-outcome'
 import { CancelJob } from './job-progress'
 import { conditionsOf, titleOf } from './job-text'
 import { lazy } from './lib/lazy'
-import { useGet } from './lib/load'
-import { ErrorBox, Loading, Pagination } from './lib/page'
+import { Listed, Pagination } from './lib/page'
 import { link } from './lib/router'
+import { useList } from './lib/scan'
 import { Columns } from './lib/table'
 import { Time } from './lib/time'
 import type { Me } from './signin'
@@ -16,11 +16,7 @@ const Erasures = lazy(async () => (await import('./on-demand')).Erasures)
 export function Jobs({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
   const cursor = query.get('cursor') ?? undefined
   const [quick, setQuick] = useState(false)
-  const list = useGet(
-    '/jobs',
-    { query: { limit: 50, ...(cursor === undefined ? {} : { cursor }) } },
-    quick ? 1500 : 10000
-  )
+  const list = useList('/jobs', { query: { limit: 50, cursor } }, quick ? 1500 : 10000)
   const running = list.data?.items.some(busy) ?? false
   useEffect(() => setQuick(running), [running])
   return (
@@ -30,22 +26,22 @@ export function Jobs({ query, me }: { query: URLSearchParams; me: Me }): JSX.Ele
         <p>One action on many deliveries</p>
       </header>
       {me.is('admin') && me.everything && cursor === undefined ? <Erasures me={me} /> : null}
-      <ErrorBox error={list.error} retry={list.reload} />
-      {list.data === undefined ? (
-        <Loading error={list.error} />
-      ) : list.data.items.length === 0 ? (
-        <div class="empty">
-          <h2>{cursor === undefined ? 'There are no jobs' : 'There are no older jobs'}</h2>
-          <p>A job retries, replays or discards many deliveries at once.</p>
-          <a class="button" href={link('/parked')}>
-            See what is parked
-          </a>
-        </div>
-      ) : (
+      <Listed
+        of={list}
+        none={
+          <>
+            <h2>{cursor === undefined ? 'There are no jobs' : 'There are no older jobs'}</h2>
+            <p>A job retries, replays or discards many deliveries at once.</p>
+            <a class="button" href={link('/parked')}>
+              See what is parked
+            </a>
+          </>
+        }
+      >
         <table class="list">
           <Columns names={['Job', 'Created by', 'Created', 'Result', 'Deliveries']} actions />
           <tbody>
-            {list.data.items.map(j => (
+            {list.data?.items.map(j => (
               <tr key={j.id}>
                 <td class="main">
                   <a href={link('/jobs/' + j.id)}>{titleOf(j)}</a>
@@ -69,7 +65,7 @@ export function Jobs({ query, me }: { query: URLSearchParams; me: Me }): JSX.Ele
             ))}
           </tbody>
         </table>
-      )}
+      </Listed>
       <Pagination path="/jobs" cursor={cursor} next={list.data?.next} />
     </>
   )

@@ -16,6 +16,7 @@ interface Found extends Lookup {
   key: string // identifies the query
   items: Message[]
   next?: string | undefined
+  stopped?: boolean // the latest page was short, although older messages may match
   searched: number
   until?: string | undefined
   failed: number
@@ -94,6 +95,7 @@ export function useMessageList(filter: Filter, by: By | undefined, text: string 
         key,
         items: [...found.items, ...page.items],
         next: page.next,
+        stopped: page.next !== undefined && page.items.length < pageSize,
         values: [...(found.values ?? []), ...(page.values ?? [])],
         numbered: found.numbered ?? page.numbered,
         indexing: page.indexing,

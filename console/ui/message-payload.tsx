@@ -4,8 +4,9 @@ import { call, root, type Schemas, send } from './api'
 import { Copy } from './lib/copy'
 import { bytes } from './lib/format'
 import { useLoad } from './lib/load'
-import { ErrorBox } from './lib/page'
+import { ErrorBox, Stopped } from './lib/page'
 import { link, navigate } from './lib/router'
+import { useScan } from './lib/scan'
 import { Time } from './lib/time'
 import { Compare, fromBase64, Hex, Json, pretty } from './payload'
 
@@ -40,7 +41,8 @@ export function Payload({
   const isJson = useMemo(() => data === undefined || pretty(text) !== undefined, [text])
   const view = asked ?? (isJson ? 'json' : 'text')
   const before = usePreviousMessage(m, view === 'compare')
-  const old = useBody(before.data, (before.data?.body_size ?? 0) <= maxAutoLoad)
+  const previous = before.data?.items[0]
+  const old = useBody(previous, (previous?.body_size ?? 0) <= maxAutoLoad)
   const views = [
     ['json', 'JSON'],
     ['text', 'Text'],
@@ -121,11 +123,13 @@ export function Payload({
           <Hex data={data} />
         ) : before.busy || old.busy ? (
           <p class="empty">Looking for the previous message…</p>
-        ) : before.data === undefined || old.data === undefined ? (
+        ) : before.stopped ? (
+          <Stopped of={before} text="The search for the previous message stopped early." />
+        ) : previous === undefined || old.data === undefined ? (
           <>
             <ErrorBox error={before.error ?? old.error} retry={before.reload} />
             <p class="empty">
-              {before.data === undefined
+              {previous === undefined
                 ? `There is no previous message with this ${m.ordering_key === undefined ? 'type' : 'ordering key'}.`
                 : 'The previous message is too large to compare.'}
             </p>
@@ -134,10 +138,10 @@ export function Payload({
           <>
             <p>
               Compared with{' '}
-              <a href={link('/messages/' + before.data.id)}>
-                {before.data.message_type} {before.data.id}
+              <a href={link('/messages/' + previous.id)}>
+                {previous.message_type} {previous.id}
               </a>
-              , <Time at={before.data.received_at} />
+              , <Time at={previous.received_at} />
             </p>
             <Compare now={text} before={old.data.text} />
           </>
@@ -149,9 +153,13 @@ export function Payload({
 
 // usePreviousMessage finds the last message with the same ordering key, or of the same type.
 const usePreviousMessage = (m: Schemas['Message'], on: boolean) =>
-  useLoad(async signal => {
-    if (!on) return undefined
-    const of = m.ordering_key === undefined ? { message_type: m.message_type } : { ordering_key: m.ordering_key }
-    const query = { source: m.source, ...of, to: m.received_at, limit: 1 }
-    return (await call('get', '/messages', { query, signal })).items[0]
-  }, `${m.id} ${on}`)
+  useScan(
+    async (cursor, signal) => {
+      if (!on) return { items: [] }
+      const of = m.ordering_key === undefined ? { message_type: m.message_type } : { ordering_key: m.ordering_key }
+      const query = { source: m.source, ...of, to: m.received_at, cursor, limit: 1 }
+      return await call('get', '/messages', { query, signal })
+    },
+    `${m.id} ${on}`,
+    1
+  )

@@ -48,7 +48,7 @@ export const More = ({ list, by }: { list: List; by: By | undefined }): JSX.Elem
     </button>
   ) : (
     <button type="button" onClick={list.more}>
-      {searchedBy(by) || list.found?.items.length === 0 ? 'Search further back' : 'Show older ones'}
+      {searchedBy(by) || list.found?.stopped ? 'Search further back' : 'Show older ones'}
     </button>
   )
 
@@ -75,12 +75,12 @@ export function EmptyList({
   const keyless = by === 'key' ? sources.filter(s => !s.lookup_keys?.length) : []
   return (
     <div class="empty">
-      <h2>{!any ? 'No messages yet' : goesOn ? 'No match in the latest messages' : 'No message matches'}</h2>
+      <h2>{goesOn ? 'No match in the latest messages' : any ? 'No message matches' : 'No messages yet'}</h2>
       <p>
-        {!any
-          ? 'They appear here as soon as a provider sends one.'
-          : goesOn
-            ? 'Older messages may match.'
+        {goesOn
+          ? 'The search stopped early, so older messages may match.'
+          : !any
+            ? 'They appear here as soon as a provider sends one.'
             : by === 'key'
               ? 'No message has this key or provider’s id.'
               : 'Remove a filter, or choose another time.'}

@@ -6,7 +6,7 @@ import { keys, listFilters } from './filter-table'
 import { type By, Chip, Choice, type Filter, Search, searches, TimeRange } from './filters'
 import { useKeys } from './lib/keys'
 import { useGet } from './lib/load'
-import { ErrorBox, Loading } from './lib/page'
+import { ErrorBox, Loading, stoppedText } from './lib/page'
 import { link, navigate } from './lib/router'
 import { MessageStatus, Status, statuses } from './lib/status'
 import { justAfter, Time } from './lib/time'
@@ -201,74 +201,77 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
           sources={sources.data?.items ?? []}
         />
       ) : (
-        <table class="list messages" aria-busy={list.busy}>
-          <thead>
-            <tr>
-              {me.may('operate') ? (
-                <th scope="col" class="pick">
-                  <input
-                    type="checkbox"
-                    aria-label="Select all matches"
-                    checked={picked === 'all'}
-                    onChange={e => setPicked(e.currentTarget.checked ? 'all' : new Set())}
-                  />
-                </th>
-              ) : null}
-              <th scope="col">Status</th>
-              <th scope="col">Received</th>
-              <th scope="col">Type</th>
-              <th scope="col">Source</th>
-              <th scope="col">Handlers</th>
-              <th scope="col">Key</th>
-            </tr>
-          </thead>
-          <tbody>
-            {items.map((m, n) => (
-              <tr key={m.id} class={(n === at ? 'at ' : '') + (tail.fresh.some(f => f.id === m.id) ? 'new' : '')}>
+        <div class="wide-table">
+          <table class="list messages" aria-busy={list.busy}>
+            <thead>
+              <tr>
                 {me.may('operate') ? (
-                  <td class="pick">
+                  <th scope="col" class="pick">
                     <input
                       type="checkbox"
-                      aria-label={`Select message ${m.id}`}
-                      checked={isPicked(m.id)}
-                      onChange={() => toggle(m.id)}
+                      aria-label="Select all matches"
+                      checked={picked === 'all'}
+                      onChange={e => setPicked(e.currentTarget.checked ? 'all' : new Set())}
                     />
-                  </td>
+                  </th>
                 ) : null}
-                <td>
-                  <MessageStatus of={m} />
-                </td>
-                <td>
-                  <Time at={m.received_at} />
-                </td>
-                <td class="main">
-                  <a href={link('/messages/' + m.id)}>
-                    {m.message_type === '' ? <i>no type</i> : short(m.message_type)}
-                  </a>
-                  {m.test ? <span class="tag">test</span> : null}
-                  {m.erased_at === undefined ? null : <span class="tag">erased</span>}
-                  <small>{short(m.message_id)}</small>
-                  <Matched of={m.match} />
-                </td>
-                <td class="name">
-                  <a href={link('/messages', { source: m.source })}>{m.source}</a>
-                </td>
-                <td class="to">
-                  {m.deliveries?.map(d => (
-                    <a key={d.handler} href={link('/messages', { handler: d.handler })}>
-                      <Status of={d.status} label={d.handler} />
-                      {d.response_status ? <code title="Last response status">{d.response_status}</code> : null}
-                    </a>
-                  ))}
-                </td>
-                <td class="key">
-                  <Key m={m} />
-                </td>
+                <th scope="col">Status</th>
+                <th scope="col">Received</th>
+                <th scope="col">Type</th>
+                <th scope="col">Source</th>
+                <th scope="col">Handlers</th>
+                <th scope="col">Key</th>
               </tr>
-            ))}
-          </tbody>
-        </table>
+            </thead>
+            <tbody>
+              {items.map((m, n) => (
+                <tr key={m.id} class={(n === at ? 'at ' : '') + (tail.fresh.some(f => f.id === m.id) ? 'new' : '')}>
+                  {me.may('operate') ? (
+                    <td class="pick">
+                      <input
+                        type="checkbox"
+                        aria-label={`Select message ${m.id}`}
+                        checked={isPicked(m.id)}
+                        onChange={() => toggle(m.id)}
+                      />
+                    </td>
+                  ) : null}
+                  <td>
+                    <MessageStatus of={m} />
+                  </td>
+                  <td>
+                    <Time at={m.received_at} />
+                  </td>
+                  <td class="main">
+                    <a href={link('/messages/' + m.id)}>
+                      {m.message_type === '' ? <i>no type</i> : short(m.message_type)}
+                    </a>
+                    {m.test ? <span class="tag">test</span> : null}
+                    {m.erased_at === undefined ? null : <span class="tag">erased</span>}
+                    <small>{short(m.message_id)}</small>
+                    <Matched of={m.match} />
+                  </td>
+                  <td class="name">
+                    <a href={link('/messages', { source: m.source })}>{m.source}</a>
+                  </td>
+                  <td class="to">
+                    {m.deliveries?.map(d => (
+                      <a key={d.handler} href={link('/messages', { handler: d.handler })}>
+                        <Status of={d.status} label={d.handler} />
+                        {d.response_status ? <code title="Last response status">{d.response_status}</code> : null}
+                      </a>
+                    ))}
+                  </td>
+                  <td class="key">
+                    <Key m={m} />
+                  </td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </div>
       )}
+      {list.found?.stopped && items.length > 0 && !full ? <p class="stopped">{stoppedText}</p> : null}
       <nav class="pages" aria-label="More">
         {full ? (
           <button type="button" onClick={() => set({ live: undefined, to: justAfter(items.at(-1)!.received_at) })}>

@@ -6,9 +6,10 @@ import { type Action, JobDialog } from './job-dialog'
 import { RecentJobs } from './job-progress'
 import { answerText } from './lib/answer'
 import { count } from './lib/format'
-import { useGet, useLoad } from './lib/load'
-import { ErrorBox, Loading } from './lib/page'
+import { useGet } from './lib/load'
+import { ErrorBox, Loading, Stopped } from './lib/page'
 import { link, navigate } from './lib/router'
+import { useList, useScan } from './lib/scan'
 import { Mark } from './lib/status'
 import { Time } from './lib/time'
 import { Ping } from './ping'
@@ -116,8 +117,11 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
 
 // LatestError shows why the newest of a handler's FAILED deliveries has failed.
 function LatestError({ handler }: { handler: string }): JSX.Element | null {
-  const d = useGet('/deliveries', { query: { handler, status: 'FAILED', limit: 1 } }, 10000).data?.items[0]
-  return d?.last_error === undefined ? null : (
+  const failed = useList('/deliveries', { query: { handler, status: 'FAILED', limit: 1 } }, 10000)
+  const d = failed.data?.items[0]
+  return d?.last_error === undefined ? (
+    <Stopped of={failed} text="The search for the latest error stopped early." />
+  ) : (
     <span class="latest-error">
       Latest error:{' '}
       <a class="link" href={link('/messages/' + d.message)}>
@@ -198,9 +202,9 @@ const shownKeys = 5
 const keyPages = [shownKeys + 1, 50, 500, 500]
 
 // keysWithWaiting omits the keys that have only their failed delivery, which the API lists too.
-async function keysWithWaiting(name: string, signal: AbortSignal) {
+async function keysWithWaiting(name: string, cursor: string | undefined, signal: AbortSignal) {
   const items: Array<Schemas['BlockedKey']> = []
-  let next: string | undefined
+  let next = cursor
   for (const limit of keyPages) {
     const page = await call('get', '/handlers/{name}/blocked', {
       path: { name },
@@ -217,8 +221,8 @@ async function keysWithWaiting(name: string, signal: AbortSignal) {
 // BlockedKeys lists the ordering keys whose later messages wait.
 export function BlockedKeys({ name }: { name: string }): JSX.Element | null {
   // A cursor says only that the server has stopped looking. One more key shows that there are more.
-  const keys = useLoad(signal => keysWithWaiting(name, signal), name, 10000)
-  if (keys.data === undefined || keys.data.items.length === 0) return null
+  const keys = useScan((cursor, signal) => keysWithWaiting(name, cursor, signal), name, shownKeys + 1, 10000)
+  if (keys.data === undefined || (keys.data.items.length === 0 && !keys.stopped)) return null
   return (
     <div class="held">
       <h3>Blocked ordering keys</h3>
@@ -237,9 +241,8 @@ export function BlockedKeys({ name }: { name: string }): JSX.Element | null {
           </li>
         ))}
       </ul>
-      {keys.data.next === undefined && keys.data.items.length <= shownKeys ? null : (
-        <small>{keys.data.items.length > shownKeys ? 'There are more.' : 'There may be more.'}</small>
-      )}
+      {keys.data.items.length > shownKeys ? <small>There are more.</small> : null}
+      <Stopped of={keys} text="The search stopped early, so there may be more." />
     </div>
   )
 }

@@ -5,8 +5,9 @@ import { DialogButton, RemoveDialog } from './lib/action-dialog'
 import { countPages } from './lib/count-pages'
 import { count, plural, sentence } from './lib/format'
 import { useGet, useLoad } from './lib/load'
-import { ErrorBox, Loading, Pagination } from './lib/page'
+import { ErrorBox, Listed, Pagination } from './lib/page'
 import { link, navigate } from './lib/router'
+import { useList } from './lib/scan'
 import { justAfter, Time } from './lib/time'
 import { Requests } from './quarantine-requests'
 import { Recheck } from './quarantine-verify'
@@ -26,7 +27,7 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
   }
   const cursor = query.get('cursor') ?? undefined
   const reasons = useGet('/quarantine/reasons', {}, 5000)
-  const list = useGet('/quarantine', { query: { ...filter, cursor, limit: 50 } }, cursor === undefined ? 5000 : 0)
+  const list = useList('/quarantine', { query: { ...filter, cursor, limit: 50 } }, cursor === undefined ? 5000 : 0)
   const shown: Record<string, string> = {}
   for (const [name, value] of Object.entries(filter)) if (value !== undefined) shown[name] = String(value)
   const reload = () => {
@@ -51,7 +52,7 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
           <Recheck filter={{ all: true }} done={reload} />
         ) : null}
       </header>
-      <ErrorBox error={reasons.error ?? list.error} retry={reload} />
+      <ErrorBox error={reasons.error} retry={reload} />
       {reasons.data?.items.length === 0 ? (
         <div class="empty">
           <h2>Nothing was refused</h2>
@@ -91,13 +92,9 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
               </span>
             ))}
           </header>
-          {list.data === undefined ? (
-            <Loading error={list.error} />
-          ) : list.data.items.length === 0 ? (
-            <p class="empty">No refused requests match these filters.</p>
-          ) : (
-            <Requests items={list.data.items} me={me} changed={reload} />
-          )}
+          <Listed of={list} none={`No ${cursor ? 'older ' : ''}refused requests match these filters.`}>
+            <Requests items={list.data?.items ?? []} me={me} changed={reload} />
+          </Listed>
           <Pagination path="/quarantine" filter={shown} cursor={cursor} next={list.data?.next} />
         </>
       )}

@@ -2,8 +2,8 @@
 import type { JSX } from 'view'
 import { call } from './api'
 import { ConfirmButton } from './lib/action-dialog'
-import { useGet } from './lib/load'
 import { Listed } from './lib/page'
+import { useList } from './lib/scan'
 import { Section } from './lib/section'
 import { Table } from './lib/table'
 import { Time } from './lib/time'
@@ -11,7 +11,7 @@ import type { Me } from './signin'
 
 // Tasks lists the events of a service's outbox that couldn't be relayed.
 export function Tasks({ source: name, me }: { source: string; me: Me }): JSX.Element {
-  const tasks = useGet('/sources/{name}/tasks', { path: { name }, query: { limit: 100 } }, 10000)
+  const tasks = useList('/sources/{name}/tasks', { path: { name }, query: { limit: 100 } }, 10000)
   const act = (verb: 'retry' | 'discard', id: string) => (reason: string) =>
     call('post', `/sources/{name}/tasks/{id}/${verb}`, { path: { name, id }, body: { reason } }).then(tasks.reload)
   return (

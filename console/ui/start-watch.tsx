@@ -4,8 +4,9 @@ import { type ApiError, call, type Schemas } from './api'
 import { Copy } from './lib/copy'
 import { sentence } from './lib/format'
 import { useGet } from './lib/load'
-import { ErrorBox } from './lib/page'
+import { ErrorBox, Stopped } from './lib/page'
 import { link } from './lib/router'
+import { useList } from './lib/scan'
 import { Mark, MessageStatus } from './lib/status'
 import { Time } from './lib/time'
 import { Ping } from './ping'
@@ -42,7 +43,7 @@ export function WatchStep({
   const { health, mock, secret_error } = source.data ?? {}
   const takers = useGet('/handlers').data?.items.filter(h => !h.pull && h.sources.some(s => s === name || s === '*'))
   const problem = own && health?.findings.find(f => f.severity === 'error')?.problem
-  const came = useGet('/messages', { query: { source: name, limit: 5 } }, 1500)
+  const came = useList('/messages', { query: { source: name, limit: 5 } }, 1500)
   const refused = useGet('/quarantine/reasons', { query: { source: name } }, 1500)
   const [tested, setTested] = useState<Schemas['SourceTested']>()
   const [error, setError] = useState<ApiError>()
@@ -60,7 +61,9 @@ export function WatchStep({
     <div class="watch">
       <div role="status">
         {messages.length + reasons.length === 0 ? (
-          <p class="pulse">Waiting for the first {own === undefined ? 'request' : 'event'}…</p>
+          <p class="pulse">
+            Waiting for the {came.stopped ? 'next' : 'first'} {own === undefined ? 'request' : 'event'}…
+          </p>
         ) : null}
         <ul>
           {messages.map(m => (
@@ -71,6 +74,7 @@ export function WatchStep({
           ))}
         </ul>
       </div>
+      <Stopped of={came} />
       {reasons.map(r => (
         <div class="refused" key={r.refused_for}>
           <p>

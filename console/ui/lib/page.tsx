@@ -4,6 +4,7 @@ import { type ApiError, noResponse } from '../api'
 import { capital } from './format'
 import type { Loaded } from './load'
 import { link } from './router'
+import type { Scan } from './scan'
 
 export function ErrorBox({ error, retry }: { error: ApiError | undefined; retry?: () => void }): JSX.Element | null {
   if (error === undefined) return null
@@ -58,13 +59,35 @@ export const Loading = ({ error }: { error?: ApiError | undefined }): JSX.Elemen
   <p class="empty">{error === undefined ? 'Loading…' : ''}</p>
 )
 
+// Stopped says that a scan has stopped before the end of its list, and offers to go on. Otherwise it is empty.
+export function Stopped({
+  of,
+  text
+}: {
+  of: Pick<Scan<unknown>, 'stopped' | 'searching' | 'further'>
+  text?: string
+}): JSX.Element | null {
+  if (!of.stopped) return null
+  return (
+    <p class="stopped">
+      {text ?? stoppedText}{' '}
+      <button type="button" disabled={of.searching} onClick={of.further}>
+        {of.searching ? 'Searching…' : 'Search further back'}
+      </button>
+    </p>
+  )
+}
+
+export const stoppedText = 'The search stopped early, so there may be older ones.'
+
 interface ListedProps {
-  of: Loaded<{ items: unknown[] }>
-  none: string | JSX.Element // shown instead of an empty list
+  of: Scan<unknown> | Loaded<{ items: unknown[]; next?: never }> // a list that has pages must be a Scan
+  none: string | JSX.Element // shown if the whole list is empty
   children?: ComponentChildren
 }
 
-// Listed shows its children once a list has items, and otherwise the error, the loading state or none.
+// Listed shows its children once a list has items, and otherwise the error, the loading state or none. It never shows
+// none for a scan that has stopped early.
 export const Listed = ({ of, none, children }: ListedProps): JSX.Element => (
   <>
     <ErrorBox error={of.error} retry={of.reload} />
@@ -72,11 +95,12 @@ export const Listed = ({ of, none, children }: ListedProps): JSX.Element => (
       <Loading error={of.error} />
     ) : of.data.items.length > 0 ? (
       children
-    ) : typeof none === 'string' ? (
+    ) : of.data.next !== undefined ? null : typeof none === 'string' ? (
       <p class="empty">{none}</p>
     ) : (
       <div class="empty">{none}</div>
     )}
+    {'stopped' in of ? <Stopped of={of} /> : null}
   </>
 )
 
