@@ -1,9 +1,9 @@
-// Signing as the provider: the suggestion for a signature that expires, the setting, and the ping's note.
+// Signing as the provider: the form's question, the setting, and the ping's note.
 import assert from 'node:assert/strict'
 import { handler, look, open, start } from './inboxd.mjs'
 import { test } from './suite.mjs'
 
-test('an admin is told that a signature expires, and lets inboxd sign again', async t => {
+test('an admin lets inboxd sign as the provider, and is told where it can’t', async t => {
   const inboxd = await start(t)
   const service = await handler(t)
   await inboxd.call('POST', '/sources', { name: 'payments', provider: 'stripe', mock: true })
@@ -13,11 +13,11 @@ test('an admin is told that a signature expires, and lets inboxd sign again', as
   await page.getByRole('link', { name: 'Create a handler' }).click()
   await page.getByLabel('Name').fill('app')
   await page.getByLabel('URL').fill(service.url)
-  await page.getByText('The signature of stripe expires after about 5').waitFor()
-  await page.getByLabel('Sign as the provider').check()
+  await page.getByLabel('For the provider').check()
+  await page.getByLabel('all, including future sources').check()
   await look(page, 'as-provider')
   await page.getByRole('button', { name: 'Create' }).click()
-  await page.getByText('only the provider has the private key').waitFor()
+  await page.getByText('only the provider has the private key').first().waitFor()
   await page.getByRole('button', { name: 'Ping' }).click()
   await page.getByText('signed with the secret of the source payments').waitFor()
 

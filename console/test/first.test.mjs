@@ -29,11 +29,16 @@ test('first run: a person clicks until the provider’s event has reached a hand
   await look(page, 'first-run-2')
   await page.getByRole('button', { name: 'Create the source' }).click()
 
+  await page.getByLabel('For inboxd').check()
   await page.getByLabel('URL of your service').fill(service.url)
   await page.getByLabel('Name').fill('books')
   await page.getByRole('button', { name: 'Create the handler' }).click()
   const secret = (await page.locator('.once code').textContent()) ?? ''
   assert.match(secret, /^whsec_/)
+  assert.deepEqual(
+    (await inboxd.call('GET', '/safeguards')).items.filter(f => f.handler === 'books' && f.severity !== 'note'),
+    []
+  )
   await page.getByRole('button', { name: 'Ping' }).click()
   await page.getByText('Answered 200').waitFor()
 

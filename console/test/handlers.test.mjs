@@ -21,6 +21,8 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await look(page, 'handlers-empty')
 
   await page.getByRole('link', { name: 'Create a handler' }).click()
+  await page.getByLabel('For inboxd').check()
+  await page.getByRole('checkbox', { name: 'shop' }).check()
   await page.getByLabel('Name').fill('books')
   await page.getByLabel('URL').fill(service.url)
   await page.getByText('6 matched').waitFor()

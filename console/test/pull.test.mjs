@@ -9,6 +9,8 @@ test('an admin creates a pull handler, and sees whether a worker polls', async t
   await shop(inboxd)
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers' })
   await page.getByRole('link', { name: 'Create a handler' }).click()
+  await page.getByLabel('For inboxd').check()
+  await page.getByRole('checkbox', { name: 'shop' }).check()
   await page.getByLabel('Name').fill('worker')
   await page.getByLabel('Pull handler').check()
   await page.getByLabel('URL').first().waitFor({ state: 'detached' })

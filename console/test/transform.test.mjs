@@ -15,6 +15,8 @@ test('an admin tries a transform, saves it, and sees what was sent', async t => 
   const output = page.getByRole('region', { name: 'Output' })
 
   await page.getByRole('link', { name: 'Create a handler' }).click()
+  await page.getByLabel('For inboxd').check()
+  await page.getByRole('checkbox', { name: 'shop' }).check()
   await page.getByLabel('Name').fill('erp')
   await page.getByLabel('URL').fill(service.url)
   await page.getByRole('button', { name: 'Add a transform…' }).click()

@@ -1,5 +1,6 @@
 // Sending inboxd's notices to a chat or to PagerDuty.
 import { type JSX, useState } from 'view'
+import { call } from './api'
 import { CreateHandler, NameField } from './handler-create'
 import { Field, SelectOptions, TextField } from './lib/form'
 import { useGet } from './lib/load'
@@ -48,11 +49,12 @@ export function NewAlertHandler(): JSX.Element {
   const [format, setFormat] = useState<Format>('slack')
   const service = services[format]
   const paging = format === 'pagerduty'
-  const body = (form: FormData) => {
+  const create = (form: FormData) => {
     const secret = (form.get('secret') as string).trim()
     const url =
       paging && !secret.includes('/') ? `https://${form.get('host')}/v2/enqueue?routing_key=${secret}` : secret
-    return { name: form.get('name') as string, format, url, sources: ['inboxd'], incidents: true }
+    const body = { name: form.get('name') as string, format, url, sources: ['inboxd'], incidents: true }
+    return call('post', '/handlers', { body })
   }
   const result = () => (
     <p>
@@ -61,7 +63,7 @@ export function NewAlertHandler(): JSX.Element {
     </p>
   )
   return (
-    <CreateHandler title="Set up alerts" body={body} result={result}>
+    <CreateHandler title="Set up alerts" create={create} result={result}>
       <div class="fields">
         <Field label="Service">
           <select value={format} onChange={e => setFormat(e.currentTarget.value as Format)}>

@@ -1,20 +1,22 @@
 // The frame of the pages that create a handler: the form, and then the result.
 import { type ComponentChildren, type JSX, useState } from 'view'
-import { call, type Schemas } from './api'
+import type { Schemas } from './api'
 import { Form, TextField } from './lib/form'
 import { Crumbs } from './lib/page'
 import { link } from './lib/router'
 import { Ping } from './ping'
 
-interface Props {
+interface Props<Made> {
   title: string
-  body: (fields: FormData) => Schemas['NewHandler']
-  result: (made: Schemas['CreatedHandler']) => JSX.Element
+  create: (fields: FormData) => Promise<Made>
+  result: (made: Made) => JSX.Element
+  ready?: boolean // false disables the button
   children?: ComponentChildren // the fields
 }
 
-export function CreateHandler({ title, body, result, children }: Props): JSX.Element {
-  const [made, setMade] = useState<Schemas['CreatedHandler']>()
+export function CreateHandler<Made extends Schemas['CreatedHandler']>(p: Props<Made>): JSX.Element {
+  const { title, create, result, ready, children } = p
+  const [made, setMade] = useState<Made>()
   return (
     <>
       <Crumbs list="handlers" />
@@ -24,7 +26,8 @@ export function CreateHandler({ title, body, result, children }: Props): JSX.Ele
       {made === undefined ? (
         <Form
           act="Create"
-          onAct={async fields => setMade(await call('post', '/handlers', { body: body(fields) }))}
+          ready={ready}
+          onAct={async fields => setMade(await create(fields))}
           cancel={
             <a class="button" href={link('/handlers')}>
               Cancel

@@ -25,7 +25,7 @@ export const subscribed = (h: Pick<Handler, 'sources' | 'message_types'>): strin
   (h.sources.includes('*') ? 'all sources' : h.sources.join(', '))
 
 // subscribes reports whether a handler takes a source's messages. "*" doesn't include inboxd, the source of notices.
-export const subscribes = ({ sources }: Handler, source: string): boolean =>
+export const subscribes = ({ sources }: Pick<Handler, 'sources'>, source: string): boolean =>
   sources.includes(source) || (sources.includes('*') && source !== 'inboxd')
 
 const handlerColumns = ['Backlog', 'Parked', 'Delivered/min', 'Failed attempts/min', 'Latency p95']

@@ -83,7 +83,7 @@ export const pages: Page[] = [
       ) : query.get('new') === 'alerts' && me.may('admin') ? (
         <NewAlertHandler />
       ) : query.has('new') && me.may('admin') ? (
-        <NewHandler source={query.get('source') ?? '*'} />
+        <NewHandler key={query.get('source') ?? ''} source={query.get('source') || undefined} />
       ) : (
         <Handlers me={me} />
       )

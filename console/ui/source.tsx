@@ -55,6 +55,11 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
           />
         ) : null}
         {me.may('operate') && requests ? <Test name={name} takers={takers.map(h => h.name)} done={setTested} /> : null}
+        {me.may('admin') ? (
+          <a class="button" href={link('/handlers', { new: '1', source: name })}>
+            Add an app
+          </a>
+        ) : null}
       </header>
       <ErrorBox error={source.error} />
       {tested === undefined ? null : <Tested of={tested} />}

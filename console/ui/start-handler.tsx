@@ -1,26 +1,25 @@
 // The third set-up step: creating a handler.
 import type { JSX } from 'view'
-import { call, type Schemas } from './api'
+import type { Schemas } from './api'
+import { SafeguardsField, WrittenForField } from './handler-questions'
+import { type Created, createHandler, type WrittenFor } from './handler-safeguards'
 import { useSubmit } from './lib/form'
-import { lazy } from './lib/lazy'
 import { useGet } from './lib/load'
 import { ErrorBox } from './lib/page'
-
-const AsProviderField = lazy(async () => (await import('./on-demand')).AsProviderField)
 
 export function HandlerStep({
   source,
   ready
 }: {
   source: Schemas['Source']
-  ready: (h: Schemas['CreatedHandler'] | string) => void
+  ready: (h: Created | string) => void
 }): JSX.Element {
   const all = useGet('/handlers')
   const takers = all.data?.items.filter(h => h.sources.includes('*') || h.sources.includes(source.name)) ?? []
   const names = takers.map(h => h.name).join(', ')
   const { submit, error, busy } = useSubmit(async d => {
-    const body = { name: d['name']!, url: d['url']!, sources: [source.name], as_provider: 'as_provider' in d }
-    ready(await call('post', '/handlers', { body }))
+    const body = { name: d['name']!, url: d['url']!, sources: [source.name] }
+    ready(await createHandler(body, d['written_for'] as WrittenFor, 'safeguards' in d))
   })
   return (
     <form onSubmit={submit}>
@@ -29,6 +28,7 @@ export function HandlerStep({
           <b>{names}</b> {takers.length === 1 ? 'gets' : 'get'} this source’s messages already.
         </p>
       )}
+      <WrittenForField />
       <label class="wide">
         URL of your service <small>must accept POST requests</small>
         <input name="url" type="url" required placeholder="https://books.example/events" autocomplete="off" />
@@ -46,7 +46,7 @@ export function HandlerStep({
           spellcheck={false}
         />
       </label>
-      <AsProviderField sources={[source.name]} />
+      <SafeguardsField />
       <ErrorBox error={error} />
       <button class="primary" disabled={busy}>
         Create the handler

@@ -1,10 +1,10 @@
 // The second set-up step: creating the source, usually together with its handler.
-import { type JSX, useState } from 'view'
+import { type ComponentChildren, type JSX, useState } from 'view'
 import { call, parseObject, type Schemas } from './api'
 import { TextField, useSubmit } from './lib/form'
 import { useGet } from './lib/load'
 import { ErrorBox } from './lib/page'
-import { navigate } from './lib/router'
+import { link, navigate } from './lib/router'
 import { Address, Vendor, Warnings } from './provider'
 import { SecretField } from './secrets'
 import { isLong } from './source-secrets'
@@ -33,7 +33,8 @@ interface Props {
 
 export function SourceStep({ provider, vendor, connected }: Props): JSX.Element {
   const prefix = useGet('/providers').data?.url_prefix
-  const taken = useGet('/sources').data?.items.map(s => s.name) ?? []
+  const sources = useGet('/sources')
+  const taken = sources.data?.items.map(s => s.name) ?? []
   const [typed, setTyped] = useState<string>()
   const [variant, setVariant] = useState(newest(provider, provider.default ?? provider.variants[0]!.name))
   const [mock, setMock] = useState(false)
@@ -42,6 +43,9 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
   let free = usual
   for (let n = 2; taken.includes(free); n++) free = `${usual}-${n}`
   const name = typed ?? free
+  const exists = taken.includes(name)
+  const siblings =
+    sources.data?.items.filter(s => s.provider === provider.name && s.name !== name).map(s => s.name) ?? []
   const secrets = v.secrets ?? []
   const own = fetchedKinds.includes(provider.name)
   const [alone, setAlone] = useState(own)
@@ -69,13 +73,22 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
       ...(d['username'] ? { credentials: { basic: { username: d['username'], password: d['password'] ?? '' } } } : {})
     }
     navigate('/start', true) // at /, the overview would replace this page as soon as the source exists
-    if (alone) await call('post', '/sources', { body: source })
-    else connected(await call('post', '/connect', { body: { source, url: d['url']! } }))
+    try {
+      if (alone) await call('post', '/sources', { body: source })
+      else connected(await call('post', '/connect', { body: { source, url: d['url']! } }))
+    } catch (e) {
+      setTyped(name)
+      sources.reload() // a colleague may have created the source meanwhile
+      throw e
+    }
     navigate('/start?source=' + name, true)
   })
   return (
     <form onSubmit={submit}>
       <Vendor of={provider} open />
+      {siblings.length === 0 ? null : (
+        <AddApp to={siblings}>This form creates another source. A second app can share one that exists.</AddApp>
+      )}
       {alone ? null : (
         <TextField label="URL of your app" hint="where it takes these webhooks" name="url" type="url" required />
       )}
@@ -92,6 +105,7 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
           onInput={e => setTyped(e.currentTarget.value)}
         />
       </label>
+      {exists ? <AddApp to={[name]}>The source {name} exists. For another source, choose another name.</AddApp> : null}
       {prefix === undefined || own || !needsURL ? null : (
         <div class="wide">
           <b>URL</b>{' '}
@@ -181,10 +195,29 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
         </label>
       )}
       <Warnings items={[v.decisions ?? [], v.warnings ?? []].flat()} />
-      <ErrorBox error={error} />
-      <button class="primary" disabled={busy}>
+      <ErrorBox error={exists ? undefined : error} />
+      <button class="primary" disabled={busy || exists}>
         {alone ? 'Create the source' : 'Connect'}
       </button>
     </form>
   )
 }
+
+const maxOffers = 3
+
+// AddApp offers to add a handler to sources that exist.
+const AddApp = ({ to, children }: { to: string[]; children?: ComponentChildren }): JSX.Element => (
+  <div class="offer existing" role="note">
+    <span>{children}</span>
+    {to.slice(0, maxOffers).map(source => (
+      <a key={source} class="button" href={link('/handlers', { new: '1', source })}>
+        Add an app to {source}
+      </a>
+    ))}
+    {to.length > maxOffers ? (
+      <a class="button" href={link('/handlers', { new: '1' })}>
+        Choose another source
+      </a>
+    ) : null}
+  </div>
+)

@@ -1,6 +1,6 @@
 // A new handler's secret, and the code with which its service verifies a delivery.
 import { type JSX, useState } from 'view'
-import type { Schemas } from './api'
+import type { Created } from './handler-safeguards'
 import { Copy, OneTimeSecret } from './lib/copy'
 
 // The lines of docs/receiving.md that verify a delivery.
@@ -33,14 +33,19 @@ def genuine(secret, headers, body):  # the body as bytes
     return any(hmac.compare_digest(want, s.encode()) for s in headers.get("webhook-signature", "").split())`
 }
 
-export function Verify({ of: h }: { of: Schemas['CreatedHandler'] }): JSX.Element {
+export function Verify({ of: h }: { of: Created }): JSX.Element {
   const [language, setLanguage] = useState('Go')
   return (
     <>
       <p>
         <b>{h.handler.name}</b>
       </p>
-      <p>inboxd signs deliveries with this secret. Add it to your service’s configuration:</p>
+      <p>{h.summary}</p>
+      <p>
+        {h.handler.as_provider
+          ? 'inboxd also signs deliveries with this secret, which your app doesn’t have to check:'
+          : 'inboxd signs with this secret. Add it to your service’s configuration:'}
+      </p>
       <OneTimeSecret text={h.secret} label="Copy the secret" />
       <details>
         <summary>Code that verifies a delivery</summary>

@@ -2,22 +2,25 @@
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
 import { Missed } from './handler-missed'
+import type { Created } from './handler-safeguards'
 import { capital } from './lib/format'
+import { lazy } from './lib/lazy'
 import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { link, navigate } from './lib/router'
 import { Address, useProvider, Warnings } from './provider'
 import type { Me } from './signin'
-import { HandlerStep } from './start-handler'
 import { ProviderStep } from './start-provider'
 import { fetchedKinds, SourceStep } from './start-source'
 import { Verify } from './start-verify'
 import { WatchStep } from './start-watch'
 
+const HandlerStep = lazy(async () => (await import('./on-demand')).HandlerStep)
+
 export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
   const name = query.get('source') ?? ''
   const [chosen, setChosen] = useState<string>()
-  const [handler, setHandler] = useState<Schemas['CreatedHandler'] | string>()
+  const [handler, setHandler] = useState<Created | string>()
   const [latest, setLatest] = useState<Schemas['Connected']>()
   const connected = latest?.source.name === name ? latest : undefined
   const handled = (connected ?? handler) !== undefined
@@ -127,6 +130,7 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
           ) : (
             <>
               <Verify of={handler} />
+              <Warnings items={handler.warnings} />
               <Missed handler={handler.handler.name} />
             </>
           )}

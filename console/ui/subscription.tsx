@@ -4,10 +4,12 @@ import { ApiError, call, type Schemas } from './api'
 import { useGet, useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { link } from './lib/router'
+import type { Scan } from './lib/scan'
 import { Mark } from './lib/status'
 import { Time } from './lib/time'
 import { fromBase64, Json } from './payload'
 import { Warnings } from './provider'
+import { type Received, ReceivedTypes, useReceived } from './subscription-types'
 
 export interface Subscription {
   sources: string[]
@@ -35,16 +37,13 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
   const registered = sources.data?.items.map(s => s.name) ?? []
   const names = [...new Set([...registered, ...value.sources.filter(s => s !== '*'), 'inboxd'])]
   const all = value.sources.includes('*')
+  const received = useReceived(value.sources)
   return (
     <>
       <fieldset class="sources">
         <legend>Sources</legend>
         <label>
-          <input
-            type="checkbox"
-            checked={all}
-            onChange={() => onChange({ ...value, sources: all ? registered : ['*'] })}
-          />{' '}
+          <input type="checkbox" checked={all} onChange={() => onChange({ ...value, sources: all ? [] : ['*'] })} />{' '}
           all, including future sources
         </label>
         {all
@@ -60,18 +59,28 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
               )
             })}
       </fieldset>
-      <label class="wide">
-        Message types <small>one per line; * matches any text, as in invoice.*</small>
-        <textarea
-          class="types"
-          value={types}
-          spellcheck={false}
-          onInput={e => {
-            setTypes(e.currentTarget.value)
-            onChange({ ...value, message_types: typesFromText(e.currentTarget.value) })
+      <div class="type-choice">
+        <label class="wide">
+          Message types <small>one per line; * matches any text, as in invoice.*</small>
+          <textarea
+            class="types"
+            value={types}
+            spellcheck={false}
+            onInput={e => {
+              setTypes(e.currentTarget.value)
+              onChange({ ...value, message_types: typesFromText(e.currentTarget.value) })
+            }}
+          />
+        </label>
+        <ReceivedTypes
+          received={received}
+          value={value.message_types}
+          onChange={message_types => {
+            setTypes(typesToText(message_types))
+            onChange({ ...value, message_types })
           }}
         />
-      </label>
+      </div>
       <label class="wide">
         Expression <small>in CEL, such as body.amount {'>='} 10000; optional</small>
         <textarea
@@ -84,6 +93,7 @@ export function Subscribe({ value, onChange }: Props): JSX.Element {
       </label>
       <SubscriptionTest
         of={value}
+        received={received}
         onPick={path => {
           const { selectionStart: from, selectionEnd: to } = field.current!
           const expression = value.expression.slice(0, from) + path + value.expression.slice(to)
@@ -101,33 +111,45 @@ const results = {
   failed: ['bad', 'fails']
 } as const
 
+interface TestProps {
+  of: Subscription
+  received: Scan<Received>
+  onPick: (path: string) => void
+}
+
 // SubscriptionTest tests the subscription while the user types. Only the latest response is shown.
-function SubscriptionTest({ of, onPick }: { of: Subscription; onPick: (path: string) => void }): JSX.Element {
+function SubscriptionTest({ of, received, onPick }: TestProps): JSX.Element {
   const [found, setFound] = useState<Schemas['TriedSubscription']>()
   const [error, setError] = useState<ApiError>()
   const [busy, setBusy] = useState(false)
   const [at, setAt] = useState<string>()
   const { sources, message_types, expression } = of
-  const key = JSON.stringify(of)
+  // The server looks only among the latest messages of all sources. If it finds none, an older one is tested.
+  const older = received.busy ? undefined : received.data?.items[0]?.id
+  const key = JSON.stringify([of, older])
   useEffect(() => {
     if (sources.length === 0 || message_types.length === 0) return
     setBusy(true) // the displayed result is outdated
     const stop = new AbortController()
     const wait = setTimeout(() => {
-      call('post', '/handlers/try', {
-        body: { sources, message_types, expression, limit: 50 },
-        signal: stop.signal
-      }).then(
-        t => {
-          setFound(t)
-          setError(undefined)
-          setBusy(false)
-        },
-        (e: unknown) => {
-          if (e instanceof ApiError) setError(e)
-          if (!stop.signal.aborted) setBusy(false)
-        }
-      )
+      const test = (message?: string) =>
+        call('post', '/handlers/try', {
+          body: { sources, message_types, expression, message, limit: 50 },
+          signal: stop.signal
+        })
+      test()
+        .then(t => (t.items.length === 0 && older !== undefined ? test(older) : t))
+        .then(
+          t => {
+            setFound(t)
+            setError(undefined)
+            setBusy(false)
+          },
+          (e: unknown) => {
+            if (e instanceof ApiError) setError(e)
+            if (!stop.signal.aborted) setBusy(false)
+          }
+        )
     }, 300)
     return () => {
       clearTimeout(wait)
@@ -142,7 +164,12 @@ function SubscriptionTest({ of, onPick }: { of: Subscription; onPick: (path: str
       <ErrorBox error={error} />
       <Warnings items={found?.warnings} />
       {found === undefined ? null : found.items.length === 0 ? (
-        <p class="empty">These sources have no messages yet, so the subscription can’t be tested.</p>
+        <p class="empty">
+          {received.data?.items.length === 0 && !received.stopped
+            ? 'These sources have no messages yet'
+            : 'None of the latest messages is from these sources'}
+          , so the subscription can’t be tested.
+        </p>
       ) : (
         <>
           <p role="status">

@@ -36,10 +36,10 @@ const console = "../../../console"
 func subjectOf(name string) string {
 	switch name {
 	case "erasure", "failing-app", "lookup", "messages", "outage", "parked", "retry", "selection", "charts", "overview",
-		"replay-failed":
+		"replay-failed", "scans":
 		return "operating"
 	case "alerts", "as-provider", "bursts", "connect", "first", "gaps", "handlers", "listeners", "placeholder", "pull",
-		"transform", "ways":
+		"second-app", "transform", "ways":
 		return "setup"
 	}
 	return "pages"

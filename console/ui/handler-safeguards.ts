@@ -1,0 +1,99 @@
+// Creating a handler with the safeguards that the server recommends for its sources.
+import { ApiError, call, type Schemas } from './api'
+import { subscribes } from './handlers'
+
+type NewHandler = Schemas['NewHandler']
+type Plan = Schemas['Connected']
+
+// WrittenFor says whose requests an app expects.
+export type WrittenFor = 'provider' | 'inboxd'
+
+// Created is a new handler, with what the user must know about its settings.
+export type Created = Schemas['CreatedHandler'] & {
+  summary: string
+  warnings: string[]
+}
+
+const isHTTP = (h: NewHandler) => /^https?:/i.test(h.url ?? '')
+
+// placeholderURL stands for a queue or a pull handler in a dry run, which needs an http or https URL but never calls it.
+// The server may allow only some hosts, so the host of another handler is the first choice.
+async function placeholderURL(): Promise<string> {
+  const { items } = await call('get', '/handlers')
+  return items.map(h => /^https?:\/\/[^/?#@]+(?=[/?#]|$)/.exec(h.url)?.[0]).find(Boolean) ?? 'https://app.invalid'
+}
+
+// createHandler creates a handler in one request, so that it gets no message before it has its safeguards.
+export async function createHandler(h: NewHandler, writtenFor: WrittenFor, safeguards: boolean): Promise<Created> {
+  const { plans, refusals } = safeguards ? await dryRuns(h) : { plans: [], refusals: [] }
+  const body = { ...settingsOf(plans, h, writtenFor), ...h, as_provider: writtenFor === 'provider' }
+  const made = await call('post', '/handlers', { body })
+  // The response has the only copy of the secret, so nothing below may fail.
+  const missing = await review(h.name, writtenFor, safeguards).catch((e: Error) => [
+    `The handler’s safeguards weren’t checked: ${e.message}`
+  ])
+  // A dry run knows only one source and no types, so its warnings can be wrong about any other subscription.
+  const advice = writtenFor === 'provider' && h.sources?.join() === plans[0]?.source.name ? plans[0]?.warnings : []
+  const warnings = [...refusals, ...(made.handler.warnings ?? []), ...(advice ?? []), ...missing]
+  // The form has already asked for the types, and for whom the app was written.
+  const isAnswered = (text: string) => /gets every type of event|--as-provider$/.test(text)
+  return {
+    ...made,
+    summary: summaryOf(made.handler, plans, safeguards),
+    warnings: [...new Set(warnings)].filter(text => !isAnswered(text))
+  }
+}
+
+// dryRuns asks what POST /connect would choose for each of the handler's sources that receive webhooks.
+async function dryRuns(h: NewHandler): Promise<{ plans: Plan[]; refusals: string[] }> {
+  const sources = (await call('get', '/sources')).items.filter(
+    s => s.provider !== 'outbox' && s.queue === '' && subscribes({ sources: h.sources ?? ['*'] }, s.name)
+  )
+  const alike = Map.groupBy(sources, s => JSON.stringify([s.provider, s.variant, s.settings]))
+  const url = isHTTP(h) ? h.url! : await placeholderURL()
+  const plans: Plan[] = []
+  const refusals: string[] = []
+  for (const [first] of alike.values()) {
+    const { name, provider } = first!
+    try {
+      plans.push(
+        await call('post', '/connect', { body: { source: { name, provider }, handler: h.name, url, dry_run: true } })
+      )
+    } catch (e) {
+      // If the handler's name or URL is the cause, creating it fails too. A source without a usable sheet must not
+      // prevent the handler.
+      if (!(e instanceof ApiError) || ![409, 422].includes(e.problem.status)) throw e
+      refusals.push(`No safeguards were chosen for the source ${name}. ${e.message}`)
+    }
+  }
+  return { plans, refusals }
+}
+
+// settingsOf merges the plans. Each omits its defaults, so the handler has a setting if any of them has it.
+function settingsOf(plans: Plan[], h: NewHandler, writtenFor: WrittenFor): Partial<NewHandler> {
+  const merged: NewHandler = Object.assign({}, ...plans.map(p => p.configuration.handlers[0]))
+  const { url: _, check_answer, ...settings } = merged
+  if (isHTTP(h)) return writtenFor === 'provider' ? { ...settings, check_answer } : settings
+  // The other settings depend on HTTP answers.
+  const { ordering, when_parked, breaker_failures } = settings
+  return h.pull ? { ordering, when_parked } : { ordering, when_parked, breaker_failures }
+}
+
+// review accepts that an app for inboxd lacks as_provider. It returns the other findings, unless the user wants none.
+async function review(handler: string, writtenFor: WrittenFor, safeguards: boolean): Promise<string[]> {
+  const open = (await call('get', '/safeguards')).items.filter(f => f.handler === handler && f.severity !== 'note')
+  const intended = open.find(f => f.kind === 'no_as_provider' && writtenFor === 'inboxd')
+  if (intended) await call('post', '/safeguards/accept', { body: { id: `${intended.kind}:${handler}` } })
+  return open.filter(f => safeguards && f !== intended).map(f => [f.problem, f.effect, ...(f.commands ?? [])].join(' '))
+}
+
+function summaryOf(h: Schemas['Handler'], plans: Plan[], safeguards: boolean): string {
+  const form = h.as_provider ? 'Your app gets each event in the provider’s own form' : 'inboxd signs each event'
+  const outage = h.breaker_failures ? ', and events keep their retries while the app is down' : ''
+  const order =
+    plans.flatMap(p => p.choices).find(c => c.setting === 'ordering' && c.value === h.ordering)?.reason ??
+    (safeguards && plans.length === 0
+      ? 'Events may arrive in any order, because safeguards are chosen only for sources of webhooks.'
+      : 'Events may arrive in any order.')
+  return `${form}${outage}. ${order}`
+}
