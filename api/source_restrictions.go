@@ -63,12 +63,19 @@ func (s *server) checkSecretPlaces(before, after *inbox.Source) error {
 	}
 	was, _ := fromJSON(before.Settings).(map[string]any)
 	is, _ := fromJSON(after.Settings).(map[string]any)
-	unchanged := func(name string) bool { return reflect.DeepEqual(was[name], is[name]) }
-	stored := unjoin(s.cfg.Catalog.CheckSecretPlaces(before))
+	changed, stored := map[string]bool{}, map[string]bool{}
+	for _, settings := range []map[string]any{was, is} {
+		for name := range settings {
+			changed[name] = !reflect.DeepEqual(was[name], is[name])
+		}
+	}
+	for _, old := range unjoin(s.cfg.Catalog.CheckSecretPlaces(before)) {
+		stored[old.Error()] = true
+	}
 	return errors.Join(slices.DeleteFunc(unjoin(err), func(err error) bool {
 		wrong, ok := errors.AsType[*inbox.InvalidError](err)
-		return ok && unchanged(strings.TrimPrefix(wrong.Field, "settings.")) && unchanged("items") && unchanged("config") &&
-			slices.ContainsFunc(stored, func(old error) bool { return old.Error() == err.Error() })
+		return ok && !changed[strings.TrimPrefix(wrong.Field, "settings.")] && !changed["items"] && !changed["config"] &&
+			stored[err.Error()]
 	})...)
 }
 

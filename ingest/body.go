@@ -23,6 +23,19 @@ var errStalled = errors.New("the body stopped arriving")
 // errNoRoomForLarge doesn't show that inboxd is overloaded, because a few forged uploads can cause it.
 var errNoRoomForLarge = errors.New("a large body didn't fit into --intake-bytes beside the other requests")
 
+// noRoomFor returns the error for a request of that size that didn't fit into the intake.
+func noRoomFor(size int64) error {
+	if size > smallBody {
+		return errNoRoomForLarge
+	}
+	return errIntakeFull
+}
+
+// isNoRoom reports whether err is one of noRoomFor.
+func isNoRoom(err error) bool {
+	return errors.Is(err, errIntakeFull) || errors.Is(err, errNoRoomForLarge)
+}
+
 // readBody reads the complete body. The buffer grows as data arrives, and its capacity is reserved in the intake. On
 // success the caller must release cap(body) bytes. After an error there is nothing to release.
 func (s *Server) readBody(w http.ResponseWriter, r *http.Request, limit int64) (body []byte, err error) {
@@ -56,10 +69,7 @@ func (s *Server) readRest(w http.ResponseWriter, from io.Reader, size int64, bod
 		if have := int64(len(body)); have == int64(cap(body)) && have < size {
 			newCap := min(size, max(2*have, minGrownBuffer))
 			if !up.grow(newCap - have) {
-				err = errIntakeFull
-				if newCap > smallBody {
-					err = errNoRoomForLarge
-				}
+				err = noRoomFor(newCap)
 				break
 			}
 			body = append(s.intake.allocate(newCap), body...)

@@ -30,9 +30,10 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 	if err != nil {
 		return
 	}
-	defer s.intake.release(int64(cap(body)))
 	request := newRequest(r, in, s.cfg.PublicURL, body, arrivedAt)
-	position, authentic := in.identify(request)
+	a := arrival{in: in, request: request, reserved: int64(cap(body))}
+	defer func() { s.intake.release(a.reserved) }()
+	position, authentic := s.identify(&a)
 	if !authentic {
 		return
 	}
@@ -61,13 +62,14 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 }
 
 // identify verifies a request. Its retries and replays get the same position, so the quarantine keeps only the first.
-func (in *ingress) identify(r *providers.Request) (position string, authentic bool) {
+func (s *Server) identify(a *arrival) (position string, authentic bool) {
+	in, r := a.in, a.request
 	if greeting, err := in.verifier.Handshake(r); greeting != nil || err != nil {
 		return "", false
 	}
-	items, err := in.verifier.Verify(r)
+	items, err := s.verify(a)
 	hash := sha256.New()
-	if err != nil {
+	if err != nil && !hasTooManyItems(err) && !isNoRoom(err) { // the items of an authentic batch are left unread
 		if reason := rejectionReason(err); reason != providers.MalformedBody && reason != providers.NoMessageID {
 			return "", false
 		}

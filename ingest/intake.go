@@ -103,13 +103,16 @@ func (i *intake) subtract(n int64) {
 }
 
 // reserve reserves n bytes, and waits up to reserveTimeout for them. It reports whether it succeeded.
-func (i *intake) reserve(n int64) bool {
+func (i *intake) reserve(n int64) bool { return i.reserveMore(n, n) }
+
+// reserveMore is like reserve for a request that has size bytes with the new ones.
+func (i *intake) reserveMore(n, size int64) bool {
 	if i.tryReserve(n) {
 		return true
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	return i.wait(n, n)
+	return i.wait(n, size)
 }
 
 // wait waits until n bytes are reserved or reserveTimeout has passed. The caller must lock i.mu. wait unlocks it while

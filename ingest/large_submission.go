@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/providers"
 )
 
 // largeBytes is the size above which a submission is committed separately, so that other submissions don't wait for
@@ -20,27 +19,6 @@ const largeBytes = 256 << 10
 
 // errStopping means that a shutdown interrupted a large submission. The rest is stored when the sender retries.
 var errStopping = fmt.Errorf("%w: the instance is shutting down", inbox.ErrUnavailable)
-
-const (
-	manyItems    = 256     // above this number of items, their overhead is reserved in the intake
-	itemOverhead = 1 << 10 // approximate memory of a message, excluding its body
-)
-
-// extraMemory returns how many bytes to reserve for a request's messages, in addition to the bytes already reserved
-// for its body. A tiny item uses a hundred times its length in memory. The result is at most half of (the memory
-// limit minus reserved), so that a request always fits if it is the only one.
-func (s *Server) extraMemory(items []providers.Item, reserved int64) int64 {
-	var size int64
-	if len(items) > manyItems {
-		size = int64(len(items)) * itemOverhead
-	}
-	if items[0].Decoded { // decoded items are copies, not slices of the request's body
-		for i := range items {
-			size += int64(len(items[i].Body))
-		}
-	}
-	return min(size, (s.intake.limit-reserved)/2)
-}
 
 // isLarge reports whether a submission is so large that it would delay other submissions in the same or the next
 // batch.

@@ -46,6 +46,11 @@ const (
 	isHandshake = "handshake"            // it contains no message, and it is too late to answer it
 )
 
+// onlyIfSelected has the reasons of the requests that Run skips by default. An operator who rechecks everything after
+// fixing a secret doesn't want second copies of messages, messages that were refused on purpose, or a batch that takes
+// more memory than the intake.
+var onlyIfSelected = []string{inbox.DifferentBody, inbox.SourceDisabled, tooManyItems}
+
 // Run verifies up to limit requests that match the filter and have ids greater than after. It processes the oldest
 // first, so that the earlier of two messages with the same business key wins and ordered messages keep their order.
 // Unless dryRun is set, a request that now passes is stored with its original arrival time and leaves the quarantine.
@@ -53,7 +58,7 @@ const (
 //
 // Requests that were quarantined for inbox.DifferentBody are skipped unless the filter selects them by id or by that
 // reason. In that case their messages are stored in addition to the messages that have the same ids. Requests to a
-// disabled source must be selected in the same way.
+// disabled source, and batches that exceeded the intake, must be selected in the same way.
 func (c *Recheck) Run(
 	ctx context.Context, by inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, dryRun bool,
 ) ([]inbox.Verification, error) {
@@ -74,9 +79,7 @@ func (c *Recheck) Run(
 	}()
 	asked := len(f.IDs) > 0 || f.RefusedFor != ""
 	for _, q := range list {
-		if (q.RefusedFor == inbox.DifferentBody || q.RefusedFor == inbox.SourceDisabled) && !asked {
-			// An operator who rechecks everything after fixing a secret doesn't want second copies of messages, or
-			// messages that were refused on purpose.
+		if slices.Contains(onlyIfSelected, q.RefusedFor) && !asked {
 			verified = append(verified, inbox.Verification{Quarantined: q, Refused: q.RefusedFor})
 			continue
 		}

@@ -266,9 +266,9 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request, a *arrival
 		http.Error(w, "messages must be sent by POST", http.StatusMethodNotAllowed)
 		return nil, false
 	}
-	items, err := verifier.Verify(a.request)
+	items, err := s.verify(a)
 	if err != nil {
-		s.reject(w, r, a.in, a.request, err)
+		s.notVerified(w, r, a, err)
 		return nil, false
 	}
 	a.trace.verified()

@@ -84,6 +84,9 @@ func (s *Server) spool(r *http.Request, a *arrival, limit time.Duration) error {
 		Messages:  a.submission().messages, Whole: !a.items[0].Part, Secrets: secretsPassed(r, a),
 		Head: formatHead(a.request), Body: a.request.Body,
 	}
+	if err := s.reserveForSpool(a, request.Messages); err != nil {
+		return err
+	}
 	if request.Whole {
 		request.Messages[0].Body = nil
 	}

@@ -32,18 +32,8 @@ func (s *Server) store(
 	return submitted, nil
 }
 
-// prepare reserves memory for the messages of a request, and routes them. It fails only if the intake is full.
+// prepare creates the messages of a request, and routes them. It fails only if the intake is full.
 func (s *Server) prepare(a *arrival, snapshot *inbox.Snapshot) (*submission, error) {
-	if more := s.extraMemory(a.items, a.reserved); more > 0 {
-		reserve := s.intake.reserve
-		if a.items[0].Decoded {
-			reserve = s.intake.tryReserve // don't wait: the large decoded body is already in memory
-		}
-		if !reserve(more) {
-			return nil, errIntakeFull
-		}
-		a.reserved += more
-	}
 	submitted := a.submission()
 	a.trace.startCommit(submitted.messages)
 	return submitted, s.routeRequest(a, submitted, snapshot)

@@ -67,7 +67,7 @@ func (s *Server) Send(ctx context.Context, source string, event inbox.TestEvent)
 	answer := &testAnswer{standIn: in, header: http.Header{}}
 	s.ServeHTTP(answer, request.WithContext(context.WithValue(ctx, chi.RouteCtxKey, route)))
 	tested := answer.tested()
-	if in.verifier != nil {
+	if in.verifier != nil && tested.RefusedFor != tooManyItems {
 		items, _ := in.verifier.Verify(sample) // Sign has already verified the sample
 		for _, item := range items {
 			tested.Remarks = append(tested.Remarks, item.Remarks...)

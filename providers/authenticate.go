@@ -56,9 +56,8 @@ func (s *spec) compileAuthentic(b *compiler, scheme scheme, ring *keyring) func(
 		if !signed.scan(c.decodedBody(), found) || found[at].kind != valueArray {
 			return SignedPartMissing
 		}
-		parts := elements(found[at].raw)
 		c.key = -1
-		for _, part := range parts {
+		for part := range elements(found[at].raw) {
 			c.setBody(part)
 			if b.isUnsigned(c) {
 				c.unsigned = true
@@ -69,7 +68,7 @@ func (s *spec) compileAuthentic(b *compiler, scheme scheme, ring *keyring) func(
 			}
 		}
 		c.setReceived()
-		if len(parts) == 0 {
+		if found[at].isEmpty() {
 			return NoSignature
 		}
 		return ""

@@ -21,6 +21,7 @@ type compiler struct {
 	payload     *payloadSpec
 	readPayload textReader
 	inPayload   scanPlan
+	inXML       xmlPlan // instead of inPayload, if the payload is XML
 	inOpened    scanPlan
 
 	unsigned []func(*requestState) bool // true for an element that the vendor never signs; empty if it signs all

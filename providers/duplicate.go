@@ -96,20 +96,22 @@ func (s *duplicateSpec) compile(b *compiler) (own func(*requestState) bool, comp
 // cutField returns a URL-encoded form without the named field. It returns form unchanged unless the field occurs
 // exactly once. It never modifies form.
 func cutField(form []byte, name string) []byte {
-	found, fields := 0, bytes.Split(form, []byte("&"))
-	left := slices.DeleteFunc(fields, func(field []byte) bool {
+	found, next := 0, 0
+	var before, after []byte
+	for field := range bytes.SplitSeq(form, []byte("&")) {
 		encoded, _, _ := bytes.Cut(field, []byte("="))
-		decoded, err := url.QueryUnescape(string(encoded))
-		if err != nil || decoded != name {
-			return false
+		if decoded, err := url.QueryUnescape(string(encoded)); err == nil && decoded == name {
+			found, before, after = found+1, form[:next], form[next+len(field):]
 		}
-		found++
-		return true
-	})
-	if found != 1 {
-		return form
+		next += len(field) + 1
 	}
-	return bytes.Join(left, []byte("&"))
+	switch {
+	case found != 1:
+		return form
+	case len(after) == 0:
+		return bytes.Clone(bytes.TrimSuffix(before, []byte("&")))
+	}
+	return slices.Concat(before, after[1:])
 }
 
 // cut returns doc without the one value that p selects, and without the value's name if it is a member. It returns doc

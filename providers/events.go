@@ -139,9 +139,9 @@ func (l *EventList) Host() string { return l.client.origin.Host }
 func (l *EventList) Back() time.Duration { return l.back }
 
 // IDs returns the ids of a request's messages, whether or not the request is genuine. It returns nil if the request
-// has no ids, or if they can only be read from a verified token and the token isn't valid.
+// has no ids or more than 65,536, or if they can only be read from a verified token and the token isn't valid.
 func (l *EventList) IDs(r *Request) []string {
-	items, _ := l.reader.refused.Verify(r) // an unreadable request has no items
+	items, _ := l.reader.refused.verifyUnreserved(*r) // an unreadable request has no items
 	var ids []string
 	for _, item := range items {
 		ids = append(ids, item.MessageID)

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -93,7 +94,7 @@ func (s *metadataSpec) index(answer []byte) func(item []byte) []byte {
 	keyOf := func(object []byte) string { return (&listValues{document: object}).text(*s.by) }
 	byKey := make(map[string][]byte)
 	if array := valueAt(answer, s.in.path); array.kind == valueArray {
-		for _, element := range elements(array.raw) {
+		for element := range elements(array.raw) {
 			byKey[keyOf(element)] = element
 		}
 	}
@@ -156,7 +157,7 @@ func (p *pager) read(ctx context.Context) ([][]byte, error) {
 	var items [][]byte
 	switch array := valueAt(answer.body, spec.items.path); {
 	case array.kind == valueArray:
-		items = elements(array.raw)
+		items = slices.Collect(elements(array.raw))
 		if len(items) > 0 && p.contents.repeats(array.raw) {
 			return nil, p.malformed("page %d repeats an earlier page", p.values.page+1)
 		}

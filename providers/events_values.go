@@ -170,7 +170,7 @@ func linkInBody(document []byte, relation string) string {
 	if links.kind != valueArray {
 		return ""
 	}
-	for _, link := range elements(links.raw) {
+	for link := range elements(links.raw) {
 		if rel, _ := member(link, "rel").text(); rel == relation {
 			href, _ := member(link, "href").text()
 			return href

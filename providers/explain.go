@@ -64,21 +64,25 @@ func (i *identity) whyNoID(c *requestState) string {
 // maxListed is the most further items that an explanation lists.
 const maxListed = 10
 
-// whichItems explains why the item at index first has no id, and lists the other items without an id.
-func (v *Verifier) whichItems(c *requestState, bodies [][]byte, first int) string {
-	detail := fmt.Sprintf("item %d of %d has no id: %s", first+1, len(bodies), c.detail)
+// whichItems explains why the item with the number first has no id, and lists the other items without an id.
+func (v *Verifier) whichItems(c *requestState, array value, first int) string {
+	why := c.detail
 	var others []string
-	count := 0
-	for i := first + 1; i < len(bodies); i++ {
-		c.setBody(bodies[i])
+	number, count := 0, 0
+	for body := range array.items() {
+		if number++; number <= first {
+			continue
+		}
+		c.setBody(body)
 		c.remarks = nil
 		if id, _, _ := v.each.messageID(c); id != "" {
 			continue
 		}
 		if count++; count <= maxListed {
-			others = append(others, strconv.Itoa(i+1))
+			others = append(others, strconv.Itoa(number))
 		}
 	}
+	detail := fmt.Sprintf("item %d of %d has no id: %s", first, number, why)
 	if count > 0 {
 		detail += ". Other items without an id: " + strings.Join(others, ", ")
 	}

@@ -28,3 +28,21 @@ func (v *Verifier) SignSample(given Sample, d Draft) (*Request, error) {
 	s.headers, s.query = merged(s.headers, given.Headers), merged(s.query, given.Query)
 	return v.signDraft(&s, d)
 }
+
+// Sample returns the texts of the sheet's sample.
+func (v *Verifier) Sample() Sample {
+	s := &v.spec.sample
+	return Sample{Opened: s.opened, Payload: s.payload, Body: s.body}
+}
+
+// SignAny signs a sample with the given texts, whether or not the source would accept it.
+func (v *Verifier) SignAny(given Sample, d Draft) (*Request, error) {
+	s := v.spec.sample
+	s.opened, s.payload, s.body = given.Opened, given.Payload, given.Body
+	s.contentType = cmp.Or(given.ContentType, s.contentType)
+	r, opened := v.fillSample(&s, d)
+	if v.scheme == nil {
+		return r, nil
+	}
+	return r, v.sign(r, opened, false)
+}

@@ -96,12 +96,13 @@ func (c *requestState) joinedForm(without, freeText []string) (string, bool) {
 func (c *requestState) listedForm(list, secret string, freeText []string) (string, bool) {
 	form := c.formValues()
 	names, ok := only(form[list])
-	if !ok {
+	if !ok || strings.Contains(names, ",,,") { // the empty name is repeated, and would take 16 times its length
 		return "", false
 	}
-	fields := append(strings.Split(names, ","), secret)
+	fields := make([]string, 0, strings.Count(names, ",")+2)
+	fields = append(slices.AppendSeq(fields, strings.SplitSeq(names, ",")), secret)
 	slices.Sort(fields)
-	joined := make([]string, len(fields))
+	var joined strings.Builder
 	for i, name := range fields {
 		if strings.ContainsAny(name, "=&") || i > 0 && fields[i-1] == name || len(form[name]) > 1 {
 			return "", false
@@ -116,9 +117,14 @@ func (c *requestState) listedForm(list, secret string, freeText []string) (strin
 		if containsField(value, form.Has) || name != secret && hidesField(value, fields[i:], freeText) {
 			return "", false
 		}
-		joined[i] = name + "=" + value
+		if joined.Grow(len(name) + len(value) + 2); i > 0 {
+			joined.WriteByte('&')
+		}
+		joined.WriteString(name)
+		joined.WriteByte('=')
+		joined.WriteString(value)
 	}
-	return strings.Join(joined, "&"), true
+	return joined.String(), true
 }
 
 // hidesField reports whether value, which belongs to names[0], contains &name= with a name that sorts between names[0]

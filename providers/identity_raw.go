@@ -74,12 +74,13 @@ func (b *compiler) withParents(p place) textReader {
 		kind valueKind
 	}
 	var parents []parent
-	for i, step := range p.path {
+	node := &b.wanted.root
+	for _, step := range p.path {
 		kind := valueObject
 		if step.index >= 0 {
 			kind = valueArray
 		}
-		parents = append(parents, parent{b.wanted.add(p.path[:i]), kind})
+		parents, node = append(parents, parent{node.slot, kind}), node.child(step) // compile has added the path
 	}
 	return func(c *requestState) (string, bool) {
 		text, ok := read(c)

@@ -3,6 +3,7 @@ package providers
 import (
 	"bytes"
 	"errors"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -68,31 +69,56 @@ type scanPlan struct {
 type planNode struct {
 	slot     int // the value's index in the scan result
 	children []planChild
+	byStep   map[step]*planNode // the children again, if there are more than fewChildren
 }
+
+// fewChildren is the number of children up to which a search is faster than a map.
+const fewChildren = 16
 
 type planChild struct {
 	step step
 	want *planNode
 }
 
+// child returns the child for a step, or nil.
+func (w *planNode) child(s step) *planNode {
+	if w.byStep != nil {
+		return w.byStep[s]
+	}
+	for _, child := range w.children {
+		if child.step == s {
+			return child.want
+		}
+	}
+	return nil
+}
+
 // add adds the value at path to the plan and returns its slot.
 func (p *scanPlan) add(path []step) int {
 	p.valuesOnly = p.valuesOnly && len(path) > 0 // every document has the root
 	w := &p.root
-next:
 	for _, s := range path {
-		for _, child := range w.children {
-			if child.step == s {
-				w = child.want
-				continue next
-			}
-		}
-		p.wants++
-		child := &planNode{slot: p.wants}
-		w.children = append(w.children, planChild{s, child})
-		w = child
+		w = p.addChild(w, s)
 	}
 	return w.slot
+}
+
+// addChild returns a node's child for a step, which it adds if necessary.
+func (p *scanPlan) addChild(w *planNode, s step) *planNode {
+	if child := w.child(s); child != nil {
+		return child
+	}
+	p.wants++
+	child := &planNode{slot: p.wants}
+	if w.children = append(w.children, planChild{s, child}); len(w.children) > fewChildren {
+		if w.byStep == nil {
+			w.byStep = make(map[step]*planNode)
+		}
+		for _, c := range w.children[len(w.byStep):] {
+			w.byStep[c.step] = c.want
+		}
+	}
+	return child
 }
 
 // slots returns the number of values that a scan fills.
@@ -161,23 +187,35 @@ func (p *scanPlan) mayMatch(doc []byte) bool {
 // 8259, section 8.1).
 func trimBOM(doc []byte) []byte { return bytes.TrimPrefix(doc, []byte("\ufeff")) }
 
-// elements returns the raw elements of a valid JSON array.
-func elements(array []byte) [][]byte {
-	s := scanner{data: array, pos: 1}
-	var list [][]byte
-	for {
-		s.space()
-		if s.data[s.pos] == ']' {
-			return list
-		}
-		start := s.pos
-		s.value(nil)
-		list = append(list, array[start:s.pos])
-		s.space()
-		if s.data[s.pos] == ',' {
-			s.pos++
+// elements yields the raw elements of a valid JSON array. A list of tiny elements would be much larger than the array.
+func elements(array []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		s := scanner{data: array, pos: 1}
+		for s.space(); s.data[s.pos] != ']'; s.space() {
+			start := s.pos
+			if s.value(nil); !yield(array[start:s.pos]) {
+				return
+			}
+			if s.space(); s.data[s.pos] == ',' {
+				s.pos++
+			}
 		}
 	}
+}
+
+// items yields the elements of an array. Any other value is one item: some vendors write one element without its array.
+func (v value) items() iter.Seq[[]byte] {
+	if v.kind == valueArray {
+		return elements(v.raw)
+	}
+	return func(yield func([]byte) bool) { yield(v.raw) }
+}
+
+func (v value) countItems() (n int) {
+	for range v.items() {
+		n++
+	}
+	return n
 }
 
 type scanner struct {
@@ -323,6 +361,9 @@ func (w *planNode) member(raw []byte) *planNode {
 		}
 		raw = []byte(text)
 	}
+	if w.byStep != nil {
+		return w.byStep[step{name: string(raw), index: -1}]
+	}
 	for _, child := range w.children {
 		if child.step.index < 0 && string(raw) == child.step.name {
 			return child.want
@@ -335,16 +376,14 @@ func (w *planNode) element(i int) *planNode {
 	if w == nil {
 		return nil
 	}
-	for _, child := range w.children {
-		if child.step.index == i {
-			return child.want
-		}
-	}
-	return nil
+	return w.child(step{index: i})
 }
 
 // markAmbiguous marks w and all its descendants as ambiguous.
 func (w *planNode) markAmbiguous(values []value) {
+	if values[w.slot].kind == valueAmbiguous {
+		return // so are its descendants
+	}
 	values[w.slot] = value{kind: valueAmbiguous}
 	for _, child := range w.children {
 		child.want.markAmbiguous(values)

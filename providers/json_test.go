@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -129,7 +130,7 @@ func TestElements(t *testing.T) {
 		{`[1]`, []string{`1`}},
 		{"[ {\"a\": [1, 2]} ,\n\"x,]\"\t, null]", []string{`{"a": [1, 2]}`, `"x,]"`, `null`}},
 	} {
-		got := elements([]byte(tt.array))
+		got := slices.Collect(elements([]byte(tt.array)))
 		if len(got) != len(tt.want) {
 			t.Fatalf("elements(%s) = %q, want %q", tt.array, got, tt.want)
 		}

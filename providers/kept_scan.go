@@ -28,9 +28,10 @@ func (v *Verifier) wantStoredKeys(keys ...string) {
 	}
 }
 
-// keepScan returns Item.Scan for the current body, or nil if there is no use for one.
+// keepScan returns Item.Scan for the current body, or nil if there is no use for one. The items of a batch get
+// none, because a scan can be much larger than its item.
 func (v *Verifier) keepScan(c *requestState) func() any {
-	if !v.keepsScan || !c.scanned || !c.valid || c.isDecoded() {
+	if !v.keepsScan || c.isBatch || !c.scanned || !c.valid || c.isDecoded() {
 		return nil
 	}
 	kept := &keptScan{document: c.document(), plan: &v.build.wanted, values: slices.Clone(c.values)}
@@ -60,8 +61,7 @@ func (c *requestState) adoptScan(wanted *scanPlan, kept func() any) {
 func (k *keptScan) copyValues(from, to *planNode, values []value) bool {
 	values[to.slot] = k.values[from.slot]
 	for _, child := range to.children {
-		at := slices.IndexFunc(from.children, func(c planChild) bool { return c.step == child.step })
-		if at < 0 || !k.copyValues(from.children[at].want, child.want, values) {
+		if kept := from.child(child.step); kept == nil || !k.copyValues(kept, child.want, values) {
 			return false
 		}
 	}

@@ -36,6 +36,7 @@ type node struct {
 	text   string // of a scalar; numbers and booleans as written
 	list   []node
 	fields []field
+	names  map[string]bool // of the fields
 }
 
 type field struct {
@@ -68,12 +69,13 @@ func (n node) child(name string) string {
 
 // add appends a member. It refuses a repeated name, because one of the values would be silently ignored.
 func (n *node) add(name string, value node) error {
-	for _, f := range n.fields {
-		if f.name == name {
-			return value.errorf("is set twice")
-		}
+	if n.names[name] {
+		return value.errorf("is set twice")
 	}
-	n.fields = append(n.fields, field{name, value})
+	if n.names == nil {
+		n.names = map[string]bool{}
+	}
+	n.fields, n.names[name] = append(n.fields, field{name, value}), true
 	return nil
 }
 

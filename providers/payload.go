@@ -5,8 +5,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"encoding/xml"
-	"errors"
-	"io"
+	"math"
 	"strings"
 )
 
@@ -25,12 +24,6 @@ type payload struct {
 	values []value // the scanned values, for JSON
 	xml    map[string]xmlText
 	broken []byte // the raw content if it can't be decoded; otherwise nil
-}
-
-// xmlText is the text of an element or attribute.
-type xmlText struct {
-	text    string
-	unclear bool // it occurs twice, or has child elements
 }
 
 // payloadEncodings are the decoders for a payload's text.
@@ -62,7 +55,7 @@ func (s *payloadSpec) compile(b *compiler, path []step) textReader {
 			p.text, err = payloadEncodings[s.encoding](text)
 		}
 		if s.format == "xml" {
-			if p.xml = scanXML(p.text); p.xml == nil && ok {
+			if p.xml = b.inXML.scan(p.text); p.xml == nil && ok {
 				p.broken = []byte(text)
 			}
 			return p
@@ -81,13 +74,10 @@ func (s *payloadSpec) compile(b *compiler, path []step) textReader {
 			names = append(names, s.name)
 		}
 		name := strings.Join(names, ".")
-		belowRoot, anyRoot := strings.CutPrefix(name, "*") // no XML name has an asterisk
+		b.inXML.add(name)
 		return func(c *requestState) (string, bool) {
 			p := load(c)
 			found := p.xml[name]
-			if anyRoot {
-				found = p.xml[rootName(string(p.text))+belowRoot]
-			}
 			switch {
 			case p.broken != nil:
 				return c.unusable(flawUnreadable, p.broken)
@@ -109,17 +99,11 @@ func (s *payloadSpec) compile(b *compiler, path []step) textReader {
 
 // rootName returns the name of a JSON object's only member or of an XML document's root element, or "".
 func rootName(doc string) string {
-	doc = string(trimBOM([]byte(doc)))
-	var members map[string]json.RawMessage
-	if json.Unmarshal([]byte(doc), &members) == nil {
-		for name := range members {
-			if len(members) == 1 {
-				return name
-			}
-		}
-		return ""
+	text := trimBOM([]byte(doc))
+	if object := bytes.TrimSpace(text); bytes.HasPrefix(object, []byte("{")) && json.Valid(text) {
+		return onlyMember(object)
 	}
-	for dec := xml.NewDecoder(strings.NewReader(doc)); ; {
+	for dec := xml.NewDecoder(bytes.NewReader(text)); ; {
 		token, err := dec.Token()
 		if err != nil {
 			return ""
@@ -130,47 +114,29 @@ func rootName(doc string) string {
 	}
 }
 
-// scanXML returns a document's texts, keyed by element names joined with dots. An attribute's key adds @ and the
-// attribute's name. It returns nil for an invalid document. encoding/xml doesn't expand entities that the document
-// defines.
-func scanXML(doc []byte) map[string]xmlText {
-	texts := map[string]xmlText{}
-	keep := func(name, text string, parent bool) {
-		if _, again := texts[name]; again || parent {
-			texts[name] = xmlText{unclear: true}
-			return
+// onlyMember returns the name that all members of a valid JSON object have, or "".
+func onlyMember(object []byte) (only string) {
+	s := scanner{data: object, pos: 1, depth: math.MinInt32} // json.Valid allows more levels than maxDepth
+	for first := true; ; first = false {
+		s.space()
+		start := s.pos
+		if s.peek() != '"' || !s.quoted() {
+			return ""
 		}
-		texts[name] = xmlText{text: text}
-	}
-	dec := xml.NewDecoder(bytes.NewReader(trimBOM(doc)))
-	var path []string
-	var text strings.Builder
-	parent := false // the element that ends next has child elements
-	for {
-		token, err := dec.Token()
-		if errors.Is(err, io.EOF) {
-			return texts
+		name, ok := unquote(object[start+1 : s.pos-1])
+		if !ok {
+			_ = json.Unmarshal(object[start:s.pos], &name) // it repairs the text
 		}
-		if err != nil {
-			return nil
+		if !first && name != only {
+			return ""
 		}
-		switch t := token.(type) {
-		case xml.StartElement:
-			if path = append(path, t.Name.Local); len(path) > maxDepth {
-				return nil
-			}
-			text.Reset()
-			parent = false
-			for _, a := range t.Attr {
-				keep(strings.Join(path, ".")+"@"+a.Name.Local, a.Value, false)
-			}
-		case xml.CharData:
-			text.Write(t)
-		case xml.EndElement:
-			keep(strings.Join(path, "."), strings.TrimSpace(text.String()), parent)
-			path = path[:len(path)-1]
-			text.Reset()
-			parent = true
+		only = name
+		s.space()
+		s.pos++ // the colon
+		s.space()
+		s.value(nil)
+		if end, _ := s.next('}'); end {
+			return only
 		}
 	}
 }

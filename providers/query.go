@@ -70,29 +70,41 @@ func (v *Verifier) queryRules(src *inbox.Source, inID bool) queryRules {
 			q.ignored = appendParameters(q.ignored, places...)
 		}
 	}
+	q.data, q.ignored = sortedSet(q.data), sortedSet(q.ignored)
 	if inID {
 		q.wholeInID = s.signsNothing() || s.isSigned(place{kind: inQuery}) // without a name, only a signed URL covers it
 		for _, name := range q.data {
-			if !q.wholeInID && !slices.Contains(q.ignored, name) && s.isSigned(place{kind: inQuery, name: name}) {
+			if !q.wholeInID && !inSet(q.ignored, name) && s.isSigned(place{kind: inQuery, name: name}) {
 				q.signed = append(q.signed, name)
 			}
 		}
 	}
-	q.data = append(q.data, s.keepQuery...)
+	q.data = sortedSet(append(q.data, s.keepQuery...))
 	return q
 }
 
-// appendParameters appends the names of the query parameters that the places read, unless names has them.
+// appendParameters appends the names of the query parameters that the places read.
 func appendParameters(names []string, places ...place) []string {
 	for _, p := range places {
 		for _, f := range p.fields {
 			names = appendParameters(names, f.place)
 		}
-		if p = p.operand(); p.kind == inQuery && !slices.Contains(names, p.name) {
+		if p = p.operand(); p.kind == inQuery {
 			names = append(names, p.name)
 		}
 	}
 	return names
+}
+
+// sortedSet sorts names and removes repeated ones, so that inSet can search them.
+func sortedSet(names []string) []string {
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func inSet(set []string, name string) bool {
+	_, found := slices.BinarySearch(set, name)
+	return found
 }
 
 // addTo gives the request's query and kept path to its messages. The path counts as one more unsigned parameter.
@@ -105,7 +117,7 @@ func (q *queryRules) addTo(items []Item, c *requestState) {
 		compared = append(compared, inbox.QueryParameter{Name: "/", Value: path})
 	}
 	for _, p := range inbox.ParseQuery(c.req.RawQuery) {
-		isData, isCompared := slices.Contains(q.data, p.Name), p.Raw != "" && !slices.Contains(q.ignored, p.Name)
+		isData, isCompared := inSet(q.data, p.Name), p.Raw != "" && !inSet(q.ignored, p.Name)
 		switch {
 		case slices.Contains(q.signatures, p.Name):
 		case p.HasSecret(q.secrets):

@@ -37,6 +37,7 @@ type requestState struct {
 	valid   bool // the body is JSON; known once scanned
 
 	asReceived bool // body is the raw request body; json places read its decoded form
+	isBatch    bool // body is one of several items
 	decoding   decoding
 	event      eventState // whether the body is a CloudEvent
 

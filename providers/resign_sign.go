@@ -191,7 +191,7 @@ func (s *resigner) readParts(r *resign.Request, do func(c *requestState, part []
 		if array.kind != valueArray {
 			return
 		}
-		for _, part := range elements(array.raw) {
+		for part := range elements(array.raw) {
 			if c.setBody(part); !s.v.build.isUnsigned(c) && !do(c, part) {
 				return
 			}

@@ -55,10 +55,11 @@ func (p place) overlaps(other place) bool {
 type secretRead struct{ setting, place string }
 
 func (s *spec) secretReads(identities ...identitySpec) (reads []secretRead) {
+	known := map[secretRead]bool{}
 	add := func(setting string, places []place) {
 		for _, p := range places {
-			if read := (secretRead{setting, p.String()}); s.containsSecret(p) && !slices.Contains(reads, read) {
-				reads = append(reads, read)
+			if read := (secretRead{setting, p.String()}); s.containsSecret(p) && !known[read] {
+				reads, known[read] = append(reads, read), true
 			}
 		}
 	}

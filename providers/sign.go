@@ -57,7 +57,7 @@ func (v *Verifier) signDraft(sample *sampleSpec, d Draft) (*Request, error) {
 		return nil, err
 	}
 	if !d.Forge {
-		if _, err := v.Verify(r); err != nil {
+		if _, err := v.verifyUnreserved(*r); err != nil {
 			return nil, fmt.Errorf("the source would refuse the test event; set sample or pass a body that has the fields "+
 				"that the settings use: %w", err)
 		}
@@ -202,10 +202,12 @@ func (v *Verifier) sign(r *Request, opened []byte, forged bool) error {
 		signed := &scanPlan{}
 		at := signed.add(sig.each.path)
 		found := make([]value, signed.slots())
-		if !signed.scan(r.Body, found) || found[at].kind != valueArray || len(elements(found[at].raw)) != 1 {
+		if !signed.scan(r.Body, found) || found[at].kind != valueArray || found[at].countItems() != 1 {
 			return errors.New("the body must have exactly one element to sign")
 		}
-		c.setBody(elements(found[at].raw)[0])
+		for part := range elements(found[at].raw) {
+			c.setBody(part)
+		}
 	}
 	sum, err := v.scheme.sign(c, forged)
 	if err != nil {

@@ -25,14 +25,16 @@ func (s *spec) unsignedUses() []unsignedUse {
 		return nil
 	}
 	var uses []unsignedUse
+	byPlace := map[string]int{} // indexes of uses
 	add := func(key string, p place) {
 		if s.isSigned(p) || s.unsigned && s.origin(p).isOfBody() {
 			return
 		}
 		p = p.operand()
-		at := slices.IndexFunc(uses, func(u unsignedUse) bool { return u.place.String() == p.String() })
-		if at < 0 {
+		at, known := byPlace[p.String()]
+		if !known {
 			at, uses = len(uses), append(uses, unsignedUse{place: p})
+			byPlace[p.String()] = at
 		}
 		if !slices.Contains(uses[at].keys, key) {
 			uses[at].keys = append(uses[at].keys, key)
@@ -113,7 +115,7 @@ func (s *spec) isSignedDirectly(p place) bool {
 // protects reports whether the text of signed determines the text of p.
 func (s *spec) protects(signed, p place) bool {
 	for made := &p; made != nil; made = made.of {
-		if made.String() == signed.String() && slices.Equal(made.others, signed.others) {
+		if made.kind == signed.kind && made.String() == signed.String() && slices.Equal(made.others, signed.others) {
 			return true
 		}
 	}

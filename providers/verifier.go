@@ -2,6 +2,7 @@ package providers
 
 import (
 	"bytes"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -27,6 +28,10 @@ type Request struct {
 	BodyLimit int64
 	// KeptPath is the end of Path that the messages keep; see inbox.Headers.Path. The caller has checked it.
 	KeptPath string
+	// Reserve is called for an authentic batch before its items are allocated, because a tiny item needs a hundred
+	// times its length in memory. copied is the number of bytes that the items copy from a decoded body. If Reserve
+	// returns false, Verify refuses the request as TooLarge. It must not block. If it is nil, a batch has no limit.
+	Reserve func(items, copied int) bool
 }
 
 // Item is one message of a request.
@@ -101,7 +106,7 @@ const (
 	RequirementFailed  Reason = "requirement_failed" // validly signed, but fails a requirement
 	MalformedBody      Reason = "malformed_body"     // authentic, but not the expected JSON
 	NoMessageID        Reason = "no_message_id"      // authentic, but the id is missing or unusable
-	TooLarge           Reason = "too_large"          // exceeds Request.BodyLimit after decompression
+	TooLarge           Reason = "too_large"          // exceeds Request.BodyLimit after decompression, or Reserve
 )
 
 // status returns the HTTP status for a refusal, unless the sheet sets another.
@@ -235,37 +240,41 @@ func (v *Verifier) split(c *requestState) ([]Item, Reason) {
 		c.detail = c.whyNotJSON()
 		return nil, MalformedBody
 	}
-	var bodies [][]byte
-	switch found[v.arrayAt].kind {
-	case valueArray:
-		bodies = elements(found[v.arrayAt].raw)
-	case valueObject:
-		// Some vendors write one element without its array.
-		bodies = [][]byte{found[v.arrayAt].raw}
-	default:
+	array := found[v.arrayAt]
+	if array.kind != valueArray && array.kind != valueObject {
 		if v.spec.items.optional {
 			return v.single(c)
 		}
 		c.detail = "the body has no array of items at " + v.spec.items.in.String()
 		return nil, MalformedBody
 	}
-	if len(bodies) == 0 {
+	count, decoded := array.countItems(), c.isDecoded()
+	if count == 0 {
 		// A 2xx must mean that something was stored, and some vendors test a URL with an empty array.
 		return v.single(c)
 	}
-	items, decoded := make([]Item, len(bodies)), c.isDecoded()
-	envelope := envelopeOf(c.document(), found[v.arrayAt], v.spec.items.in.path)
-	for i, body := range bodies {
+	copied := 0
+	if decoded {
+		copied = len(array.raw)
+	}
+	if c.req.Reserve != nil && !c.req.Reserve(count, copied) {
+		c.detail = fmt.Sprintf("there is no memory for %d items", count)
+		return nil, TooLarge
+	}
+	items, envelope := make([]Item, 0, count), envelopeOf(c.document(), array, v.spec.items.in.path)
+	c.isBatch = count > 1
+	for body := range array.items() {
 		if decoded {
 			body = bytes.Clone(body) // otherwise the item keeps the whole decoded body in memory
 		}
 		c.setBody(body)
-		var reason Reason
-		if items[i], reason = v.item(c, v.each, body); reason != "" {
-			c.detail = v.whichItems(c, bodies, i)
+		item, reason := v.item(c, v.each, body)
+		if reason != "" {
+			c.detail = v.whichItems(c, array, len(items)+1)
 			return nil, reason
 		}
-		items[i].Part, items[i].Decoded, items[i].Envelope = true, decoded, envelope
+		item.Part, item.Decoded, item.Envelope = true, decoded, envelope
+		items = append(items, item)
 	}
 	return items, ""
 }

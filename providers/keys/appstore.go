@@ -42,6 +42,10 @@ func NewAppStore(roots *x509.CertPool) *AppStore {
 	return &AppStore{roots: roots, known: map[string]span{}}
 }
 
+// maxAppStoreHeader limits the encoded header of a JWS, which has three certificates. It is parsed before anything is
+// verified, and tiny members take a hundred times their length in memory.
+const maxAppStoreHeader = 32 << 10
+
 // Verify checks a JWS and returns its JSON payload. The JWS must be signed with ES256 and carry three certificates.
 // The first must have signed the JWS, the second must have issued the first, and a trusted root must have issued the
 // second. The third is ignored. As in Apple's libraries, the certificates must be valid at the payload's signedDate,
@@ -54,6 +58,9 @@ func (a *AppStore) Verify(token string, at time.Time) (payload []byte, err error
 		Chain [][]byte `json:"x5c"`
 	}
 	protected, _, _ := strings.Cut(token, ".")
+	if len(protected) > maxAppStoreHeader {
+		return nil, ErrMalformed
+	}
 	text, err := base64.RawURLEncoding.DecodeString(protected)
 	if err != nil || json.Unmarshal(text, &header) != nil || len(header.Chain) != 3 {
 		return nil, ErrMalformed
