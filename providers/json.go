@@ -30,7 +30,8 @@ func parsePath(path string) ([]step, error) {
 	errPath := errors.New("is not a path such as data.object.id or [0].id")
 	var steps []step
 	for rest := path; rest != ""; {
-		if index, after, ok := strings.Cut(rest, "]"); ok && rest[0] == '[' {
+		if rest[0] == '[' && strings.Contains(rest, "]") {
+			index, after, _ := strings.Cut(rest, "]")
 			i, err := strconv.ParseUint(index[1:], 10, 31)
 			if err != nil || after != "" && after[0] != '.' && after[0] != '[' || after == "." {
 				return nil, errPath
