@@ -20,8 +20,8 @@ import (
 // What reading a request may allocate, including garbage.
 const (
 	bodyMultiple = 16       // of the decoded body
-	formMultiple = 48       // of a form, whose fields net/url and mime/multipart put into maps
-	xmlMultiple  = 96       // of a body with XML, because encoding/xml allocates each tag and attribute
+	formMultiple = 48       // of a form, whose fields net/url puts into a map
+	xmlMultiple  = 96       // of XML or a multipart form, whose parsers allocate each tag, attribute and part
 	perItem      = 1 << 10  // for each item that the caller has reserved
 	perRequest   = 64 << 10 // for hashes, keys and decompression
 )
@@ -189,7 +189,7 @@ func checkBodies(
 	}
 	for name, s := range foreign {
 		multiple := bodyMultiple
-		if name == "XML" {
+		if name == "XML" || strings.HasPrefix(s.ContentType, "multipart/") {
 			multiple = xmlMultiple
 		} else if s.ContentType != "" {
 			multiple = formMultiple
