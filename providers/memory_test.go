@@ -74,7 +74,7 @@ func fillers() []filler {
 		{"fields", field, many(`#=&`), formMultiple},
 		{"repeated fields", field, repeated(`a=bc&`, fillerSize), formMultiple},
 		{"empty fields", field, many(`&`), bodyMultiple},
-		{"commas", value, many(`,`), bodyMultiple},
+		{"commas", value, many(`,`), formMultiple},
 		{"names", value, many(`#,`), formMultiple},
 	}
 }
