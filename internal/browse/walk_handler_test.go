@@ -109,8 +109,13 @@ FROM generate_series(1, 2200) AS n`)
 	sometimes := func() bool { return random.IntN(5) == 0 }
 	hour := func() time.Time { return storetest.Hour(random.IntN(24)) }
 	statuses := [][]inbox.Status{
-		{""}, {inbox.Done}, {inbox.Discarded}, {inbox.Pending}, {inbox.Failed, inbox.ManualRequired},
-		{inbox.ManualRequired}, {inbox.Unrouted, inbox.Done, inbox.Failed},
+		{""},
+		{inbox.Done},
+		{inbox.Discarded},
+		{inbox.Pending},
+		{inbox.Failed, inbox.ManualRequired},
+		{inbox.ManualRequired},
+		{inbox.Unrouted, inbox.Done, inbox.Failed},
 	}
 	found := 0
 	for round := range 2 * len(statuses) * len(handlers) {

@@ -13,13 +13,13 @@ import (
 
 var drawnApps = flag.Uint64("apps", 600, "the number of apps in TestDrawnApps")
 
-// tally has the figures of many drawn apps.
-type tally struct {
+// totals has the figures of many drawn apps.
+type totals struct {
 	harm
 	longest, drains []time.Duration // of each app
 }
 
-func (sum *tally) add(h harm) {
+func (sum *totals) add(h harm) {
 	for i, n := range h.runs {
 		sum.runs[i] = max(sum.runs[i], n)
 	}
@@ -31,7 +31,7 @@ func (sum *tally) add(h harm) {
 	}
 }
 
-func (sum *tally) log(t *testing.T, name string) {
+func (sum *totals) log(t *testing.T, name string) {
 	t.Helper()
 	seconds := func(list []time.Duration) (s []int) {
 		slices.Sort(list)
@@ -57,7 +57,7 @@ func TestDrawnApps(t *testing.T) {
 
 func testDrawnApps(t *testing.T, passAfter time.Duration, maxConcurrency int) {
 	var (
-		ours, twins                           tally
+		ours, twins                           totals
 		delayed, drainLate, plain, plainTwins int
 	)
 	for seed := *firstSeed; seed < *firstSeed+*drawnApps; seed++ {
