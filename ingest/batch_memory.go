@@ -7,6 +7,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/spans"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -14,7 +15,7 @@ import (
 const itemOverhead = 1 << 10
 
 // tooManyItems is the refusal reason for a tooManyItemsError.
-const tooManyItems = "too_many_items"
+const tooManyItems = tally.TooManyItems
 
 // tooManyItemsError means that an authentic batch wouldn't fit into the intake even if it were the only request.
 type tooManyItemsError struct {

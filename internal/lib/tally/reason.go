@@ -5,6 +5,9 @@ import "slices"
 // Misconfigured is the reason for a request that an instance can't verify, because it can't use the source's secrets.
 const Misconfigured = "misconfigured"
 
+// TooManyItems is the reason for an authentic batch whose items exceed the whole of --intake-bytes.
+const TooManyItems = "too_many_items"
+
 // The reasons for a request whose URL goes on after the source's name and path token.
 const (
 	FurtherPath = "further_path" // the source doesn't have keep_path
