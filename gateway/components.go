@@ -129,6 +129,7 @@ func (g *Gateway) openReadiness(ctx context.Context) error {
 	}
 	db := g.checksDB.Share(1, options...)
 	g.readiness = &readiness{db: db, snapshots: g.snapshots, log: g.cfg.Log, reporter: g.reporter}
+	g.readiness.gated = gateCheck{gate: g.gate, otherReceives: &g.otherReceives}
 	_, g.readiness.logins = dberr.WithLogins(ctx)
 	g.readiness.awaitsKey = func() bool { return g.cfg.Settings.keyFileError() != nil && !g.keyFile.needed.Load() }
 	g.readiness.canSpool = func() bool { return g.canSpool() && !g.otherReceives.Load() }

@@ -3,12 +3,15 @@ package gateway
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/internal/spool"
@@ -39,6 +42,7 @@ func (g *Gateway) beginBehindGate(ctx context.Context) {
 	var checks sync.WaitGroup
 	checks.Go(func() { _ = g.spool.CheckOwner(checking, 0) }) // as in firstRefresh
 	checks.Go(func() { _ = g.watchOthers(checking) })
+	checks.Go(func() { g.sourcesCopy.follow(checking) })
 	loading, cancel := context.WithTimeout(ctx, firstCopyTimeout)
 	defer cancel()
 	_ = g.sourcesCopy.load(loading) // its task tries again, and logs the failure
@@ -55,6 +59,10 @@ func (g *Gateway) finishStart(ctx context.Context) error {
 		return nil
 	}
 	g.otherReceives.Store(false)
+	if g.reporter != nil { // otherwise the alarm could go out as soon as it knows its handlers, for a failure that is over
+		g.reporter.Note(health.TaskDatabase, time.Now(), nil)
+		g.reporter.Note(health.TaskReport, time.Now(), nil)
+	}
 	g.cfg.Log.Info().Msg("this instance now uses the database")
 	return g.readDatabase(ctx)
 }
@@ -62,12 +70,40 @@ func (g *Gateway) finishStart(ctx context.Context) error {
 // watchOthers notes whether another instance is storing webhooks. This one then isn't ready despite its spool.
 // Otherwise a rolling update would replace all instances that deliver with instances that wait.
 func (g *Gateway) watchOthers(ctx context.Context) error {
-	if g.spool == nil {
+	if g.incidents == nil {
 		return periodic.ErrSkipped
 	}
 	receives, _ := g.incidents.AnyReceives(ctx) // none does if the database can't be asked
 	g.otherReceives.Store(receives)
 	return nil
+}
+
+var errWaited = errors.New("it was waiting for --migrate or --apply")
+
+// gateCheck is the readiness check of the database while the gate is closed.
+type gateCheck struct {
+	gate          *startgate.Gate
+	otherReceives *atomic.Bool
+	since         time.Time // from when only the gate has kept the instance from the database
+}
+
+// run returns why the instance can't use the database, and the result to report. The wait is reported as an outage,
+// unless another instance does the work. It must not hide the cause of a real outage that has just ended.
+func (c *gateCheck) run(ctx context.Context, db *postgres.DB) (why, reported error) {
+	if err := db.Writable(startgate.WithPass(ctx)); err != nil {
+		c.since = time.Time{}
+		return err, err
+	}
+	if c.since.IsZero() {
+		c.since = time.Now()
+	}
+	switch {
+	case c.otherReceives.Load():
+		return startgate.ErrClosed, nil
+	case time.Since(c.since) < readyInterval:
+		return startgate.ErrClosed, periodic.ErrSkipped
+	}
+	return startgate.ErrClosed, errWaited
 }
 
 // gatedSnapshots has no sources while the gate is closed. --apply reads the sources before it changes them, and a

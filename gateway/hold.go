@@ -32,7 +32,7 @@ func (g *Gateway) checkHold(ctx context.Context) (copyhold.Mark, error) {
 	ctx, cancel := context.WithTimeout(ctx, holdCheckTimeout)
 	defer cancel()
 	mark, err := copyhold.Read(ctx, g.db.Pool())
-	if err == nil && mark == (copyhold.Mark{}) {
+	if err == nil && mark == (copyhold.Mark{}) && !g.gate.Closed() { // the check of the spool passes the gate
 		g.active.Store(true)
 		if g.processor != nil {
 			g.processor.Wake()

@@ -39,7 +39,8 @@ type readiness struct {
 	draining atomic.Bool
 
 	mu      sync.Mutex // guards the fields below
-	checked time.Time  // time of the last check, whose result is cached for readyCache
+	gated   gateCheck
+	checked time.Time // time of the last check, whose result is cached for readyCache
 	err     error
 	newer   string // advice if a newer release has migrated the schema; otherwise ""
 }
@@ -161,14 +162,12 @@ func (h *readiness) ready(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readyTimeout)
 		defer cancel()
 		started := time.Now()
-		h.err = h.db.Ready(ctx)
-		if h.err == nil && h.snapshots.Current().Version == 0 {
-			h.err = h.snapshots.Refresh(ctx) // its error explains why there is no snapshot
-		}
+		var reported error
+		h.err, reported = h.checkDatabase(ctx)
 		h.logins.Note(h.err)
 		h.reaches.Store(h.err == nil)
 		if h.reporter != nil {
-			h.reporter.Note(health.TaskDatabase, started, h.err)
+			h.reporter.Note(health.TaskDatabase, started, reported)
 			if err := h.reporter.Unable(); err != nil && h.err == nil {
 				h.err = fmt.Errorf("%w: %w", errUnable, err)
 			}
@@ -180,4 +179,16 @@ func (h *readiness) ready(ctx context.Context) error {
 		h.metric.Set(meter.OneIf(h.err == nil || h.spoolMakesUpFor(h.err)))
 	}
 	return h.err
+}
+
+// checkDatabase returns why the instance can't use the database, and the result to report. The caller must lock h.mu.
+func (h *readiness) checkDatabase(ctx context.Context) (why, reported error) {
+	if h.gated.gate.Closed() {
+		return h.gated.run(ctx, h.db)
+	}
+	err := h.db.Ready(ctx)
+	if err == nil && h.snapshots.Current().Version == 0 {
+		err = h.snapshots.Refresh(ctx) // its error explains why there is no snapshot
+	}
+	return err, err
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"reflect"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/blob"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/spool"
 )
@@ -105,6 +107,8 @@ const (
 	spoolsEvery    = 5 * time.Second
 	spaceEvery     = 15 * time.Second
 	copyTimeout    = 30 * time.Second
+	followEvery    = time.Second
+	followTimeout  = 3 * time.Second
 )
 
 // sourcesCopy keeps the spool's copy of the sources current. It offers that copy to ingest until the instance has read
@@ -114,10 +118,13 @@ type sourcesCopy struct {
 	gateway *Gateway
 	files   spool.Files
 
-	read atomic.Pointer[inbox.Snapshot] // nil unless the instance has started without the database
+	read atomic.Pointer[inbox.Snapshot] // nil unless the instance has started without using the database
 
 	written   int64 // the version of the last copy that this instance has written
 	writtenAt time.Time
+
+	followed   []*inbox.Source // see follow
+	followedAt time.Time
 }
 
 func (c *sourcesCopy) Current() *inbox.Snapshot {
@@ -132,6 +139,9 @@ func (c *sourcesCopy) Current() *inbox.Snapshot {
 }
 
 func (c *sourcesCopy) update(ctx context.Context) error {
+	if c.gateway.gate.Closed() && time.Since(c.followedAt) >= followEvery {
+		c.follow(ctx)
+	}
 	g, version := c.gateway, c.Current().Version
 	switch {
 	case version == 0:
@@ -171,14 +181,31 @@ func (c *sourcesCopy) load(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("requests can't be spooled, because the sources are unknown: %w", err)
 	}
+	if c.read.CompareAndSwap(nil, c.snapshotOf(copied.Sources)) {
+		c.gateway.cfg.Log.Info().Time("copied_at", copied.At).Int("sources", len(copied.Sources)).
+			Msg("requests are verified with the spool's copy of the sources")
+	}
+	return nil
+}
+
+// follow reads the sources from the database while the gate is closed. Unlike in an outage, operators can change them
+// through other instances, and a new spool has no copy. If the database can't be read, the last sources stay.
+func (c *sourcesCopy) follow(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(startgate.WithPass(ctx), followTimeout)
+	defer cancel()
+	sources, err := c.gateway.db.Sources(ctx)
+	if c.followedAt = time.Now(); err == nil && len(sources) > 0 && !reflect.DeepEqual(sources, c.followed) {
+		c.followed = sources
+		c.read.Store(c.snapshotOf(sources))
+	}
+}
+
+func (c *sourcesCopy) snapshotOf(sources []*inbox.Source) *inbox.Snapshot {
 	snapshot := &inbox.Snapshot{Version: spool.CopyVersion}
-	for _, s := range copied.Sources {
+	for _, s := range sources {
 		snapshot.Sources = append(snapshot.Sources, c.gateway.db.ResolveSource(s))
 	}
-	c.read.Store(snapshot)
-	c.gateway.cfg.Log.Info().Time("copied_at", copied.At).Int("sources", len(copied.Sources)).
-		Msg("requests are verified with the spool's copy of the sources")
-	return nil
+	return snapshot
 }
 
 // checkSpools reports, while this instance is the leader, the spools that aren't being emptied. It also runs without

@@ -141,8 +141,12 @@ const (
 )
 
 var (
-	readSources = `SELECT ` + sourceColumns + `
-FROM source WHERE deleted_at IS NULL ORDER BY name`
+	// readSources also runs while a migration waits. If the table lacks a column that was added after schema 65, its
+	// name refers to the default in added.
+	readSources = `
+SELECT stored.* FROM (SELECT false AS keep_path) AS added,
+LATERAL (SELECT ` + sourceColumns + ` FROM source WHERE deleted_at IS NULL) AS stored
+ORDER BY stored.name`
 
 	readHandlers = `SELECT ` + handlerColumns + ` WHERE deleted_at IS NULL ORDER BY name`
 )

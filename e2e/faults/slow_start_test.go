@@ -83,6 +83,12 @@ func TestWaitingInstanceLetsOthersWork(t *testing.T) {
 	})
 	rig.Eventually(t, "the lock is named", func() bool { return strings.Contains(log.String(), "table goose_db_version") })
 
+	registerLikeShop(t, old, "later", "{header:X-Id}")
+	rig.Eventually(t, "the waiting instance knows the new source", func() bool {
+		status, _ := postTo(t, i, "later", "m1", "{}")
+		return status == http.StatusOK
+	})
+
 	_ = old.Stop()
 	awaitStatus(t, i, "/readyz", http.StatusOK)
 	unlock()

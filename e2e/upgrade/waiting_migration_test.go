@@ -130,6 +130,21 @@ WHERE source_id = (SELECT id FROM source WHERE name = 'shops') ORDER BY id`)
 	}
 }
 
+// TestUpgradeWithANewSpool has no copy of the sources, so they must be readable in the earlier schema.
+func TestUpgradeWithANewSpool(t *testing.T) {
+	t.Parallel()
+	u := newBlockedUpgrade(t, `LOCK TABLE source IN ACCESS SHARE MODE`)
+	i, _ := u.serve(t, "--spool", "file://"+t.TempDir())
+	rig.Eventually(t, "the instance is ready", func() bool { return i.Probe("/readyz") == http.StatusOK })
+	released.PostOrderState(t, i, schema87Shops, 6, "north", 57)
+	if err := u.blocker.Rollback(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	rig.Eventually(t, "the request is stored", func() bool {
+		return u.Count(t, `SELECT count(*) FROM inbox_message WHERE position('"n": 6' IN body) > 0`) == 1
+	})
+}
+
 // TestMigrationFailsAfterWaiting has no spool. The blocker adds the column that migration 90 wants to add.
 func TestMigrationFailsAfterWaiting(t *testing.T) {
 	t.Parallel()

@@ -29,10 +29,12 @@ const (
 	slowStep    = 5 * time.Second  // from then on a transaction of the migration itself is called slow
 	slowWhole   = 30 * time.Second // from then on many short ones are
 	forgetAfter = time.Minute
+	maxFailures = 3
 )
 
 // readSessions returns the session that has the migration lock, and the transactions that block it or a reader of the
-// schema's version. It reads only what PostgreSQL shows of other roles' sessions, and no statement, which may quote data.
+// schema's version. It reads only what PostgreSQL shows of other roles' sessions, and no statement, which may quote
+// data.
 const readSessions = `
 WITH locks AS MATERIALIZED (SELECT * FROM pg_locks),
 migrating AS (
@@ -78,11 +80,10 @@ func Task(conn pg.Conn, say func(string)) periodic.Task {
 		if errors.Is(ctx.Err(), context.Canceled) { // the migration has ended
 			return 0, nil
 		}
-		pause := w.observe(sessions, time.Now())
 		if err != nil {
-			pause = time.Second
+			return w.fail(pg.Explain(err)), nil
 		}
-		return pause, nil
+		return w.observe(sessions, time.Now()), nil
 	}
 	return periodic.Task{Name: "migration_wait", Delay: firstLook, Timeout: lookTimeout, Step: step}
 }
@@ -98,6 +99,7 @@ type watcher struct {
 	began     time.Time
 	firstSeen map[transaction]time.Time
 	named     map[int32]bool // the blockers, by process id
+	failures  int
 	saidAny   bool
 }
 
@@ -137,6 +139,16 @@ func (w *watcher) observe(sessions []session, now time.Time) time.Duration {
 		w.say(slow)
 	}
 	return lookEvery
+}
+
+// fail says that the sessions can't be read, if that keeps happening. A pooler may have no connection left.
+func (w *watcher) fail(err error) time.Duration {
+	if w.failures++; w.failures >= maxFailures && !w.saidAny {
+		w.saidAny = true
+		w.say("the migration takes long, and a second connection can't find out why; look for a backup or a long " +
+			"transaction in pg_stat_activity: " + err.Error())
+	}
+	return time.Second
 }
 
 // name says which of the blockers are new.

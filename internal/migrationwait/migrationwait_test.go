@@ -1,6 +1,7 @@
 package migrationwait
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -49,5 +50,17 @@ func TestWatcher(t *testing.T) {
 				t.Errorf("%s: it said %q, want %q", name, said[i], want)
 			}
 		}
+	}
+}
+
+func TestAWatcherWithoutAConnectionClaimsNothing(t *testing.T) {
+	t.Parallel()
+	var said []string
+	w := newWatcher(func(text string) { said = append(said, text) })
+	for range 100 {
+		w.fail(errors.New("too many connections"))
+	}
+	if len(said) != 1 || !strings.Contains(said[0], "can't find out why") {
+		t.Errorf("it said %q", said)
 	}
 }

@@ -1,7 +1,7 @@
 // Package startgate keeps an instance from using its database until the work of --migrate and --apply has ended.
 //
-// A closed gate makes each statement fail, as in an outage. So no part of the instance needs a rule of its own: requests
-// go to the spool or get 503, and nothing is claimed.
+// A closed gate makes each statement fail, as in an outage. So no part of the instance needs a rule of its own:
+// requests go to the spool or get 503, and nothing is claimed.
 package startgate
 
 import (
