@@ -1582,7 +1582,7 @@ paths:
         new `message_id` is the provider's id, followed by `~` and a hash.
 
         An authentic request to a disabled source stays as `source_disabled`, unless the filter selects it in one of
-        these two ways and the source is enabled. A batch that was refused as `too_many_items` must be selected too.
+        these two ways and the source is enabled.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/QuarantineVerification"}}}

@@ -6911,7 +6911,7 @@ type ClientInterface interface {
 	// new `message_id` is the provider's id, followed by `~` and a hash.
 	//
 	// An authentic request to a disabled source stays as `source_disabled`, unless the filter selects it in one of
-	// these two ways and the source is enabled. A batch that was refused as `too_many_items` must be selected too.
+	// these two ways and the source is enabled.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -6933,7 +6933,7 @@ type ClientInterface interface {
 	// new `message_id` is the provider's id, followed by `~` and a hash.
 	//
 	// An authentic request to a disabled source stays as `source_disabled`, unless the filter selects it in one of
-	// these two ways and the source is enabled. A batch that was refused as `too_many_items` must be selected too.
+	// these two ways and the source is enabled.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -9128,7 +9128,7 @@ func (c *Client) ListRefusalReasons(ctx context.Context, params *ListRefusalReas
 // new `message_id` is the provider's id, followed by `~` and a hash.
 //
 // An authentic request to a disabled source stays as `source_disabled`, unless the filter selects it in one of
-// these two ways and the source is enabled. A batch that was refused as `too_many_items` must be selected too.
+// these two ways and the source is enabled.
 //
 // Takes any type of body and a specified content type.
 //
@@ -9160,7 +9160,7 @@ func (c *Client) VerifyQuarantineWithBody(ctx context.Context, contentType strin
 // new `message_id` is the provider's id, followed by `~` and a hash.
 //
 // An authentic request to a disabled source stays as `source_disabled`, unless the filter selects it in one of
-// these two ways and the source is enabled. A batch that was refused as `too_many_items` must be selected too.
+// these two ways and the source is enabled.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -16605,7 +16605,7 @@ type ClientWithResponsesInterface interface {
 	// new `message_id` is the provider's id, followed by `~` and a hash.
 	//
 	// An authentic request to a disabled source stays as `source_disabled`, unless the filter selects it in one of
-	// these two ways and the source is enabled. A batch that was refused as `too_many_items` must be selected too.
+	// these two ways and the source is enabled.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -16627,7 +16627,7 @@ type ClientWithResponsesInterface interface {
 	// new `message_id` is the provider's id, followed by `~` and a hash.
 	//
 	// An authentic request to a disabled source stays as `source_disabled`, unless the filter selects it in one of
-	// these two ways and the source is enabled. A batch that was refused as `too_many_items` must be selected too.
+	// these two ways and the source is enabled.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -24022,7 +24022,7 @@ func (c *ClientWithResponses) ListRefusalReasonsWithResponse(ctx context.Context
 // new `message_id` is the provider's id, followed by `~` and a hash.
 //
 // An authentic request to a disabled source stays as `source_disabled`, unless the filter selects it in one of
-// these two ways and the source is enabled. A batch that was refused as `too_many_items` must be selected too.
+// these two ways and the source is enabled.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -24050,7 +24050,7 @@ func (c *ClientWithResponses) VerifyQuarantineWithBodyWithResponse(ctx context.C
 // new `message_id` is the provider's id, followed by `~` and a hash.
 //
 // An authentic request to a disabled source stays as `source_disabled`, unless the filter selects it in one of
-// these two ways and the source is enabled. A batch that was refused as `too_many_items` must be selected too.
+// these two ways and the source is enabled.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

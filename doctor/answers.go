@@ -91,9 +91,7 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 	f := v.report(severity, "source_refusing", problem, effect)
 	if !s.Enabled {
 		f.addActions(enable(s.Name))
-	} else if f.Commands = commands; quarantined && r.Reason == tally.TooManyItems {
-		f.addActions(deliverQuarantined(s.Name, r.Reason))
-	} else if quarantined {
+	} else if f.Commands = commands; quarantined {
 		f.addActions(verifyAgain(s.Name, false))
 	}
 	if r.Kind == tally.Unsigned {

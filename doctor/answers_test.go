@@ -23,18 +23,3 @@ func TestAReasonIsOnlyThatOfTheLatestRefusal(t *testing.T) {
 		}
 	}
 }
-
-// A plain verification skips such a batch.
-func TestTheCommandForALargeBatchSelectsIt(t *testing.T) {
-	t.Parallel()
-	stats := inbox.SourceStats{SourceID: 1, Source: "shop", Changed: ago(100), LastRefused: ago(1)}
-	stats.Answers.Missed = tally.Tally{Total: 1, InARow: 1, First: ago(1), Last: ago(1), Reason: tally.TooManyItems}
-	judge := Judge{
-		Sources: []*inbox.Source{{ID: 1, Name: "shop", Enabled: true}},
-		Vitals:  &inbox.Vitals{Stats: inbox.Stats{At: now, Sources: []inbox.SourceStats{stats}}},
-	}
-	actions := judge.Assess(nil)[0].Findings[0].Actions
-	if len(actions) != 1 || !strings.HasSuffix(actions[0].Command, "--refused-for too_many_items") {
-		t.Errorf("the actions are %+v", actions)
-	}
-}

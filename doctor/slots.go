@@ -39,8 +39,9 @@ func (f finding) adviseOnSlots(h *inbox.Handler, rises []tally.Rise) {
 	case stopped >= 0:
 		f.Effect += " " + explainObstacle(h, used[stopped].Obstacle) + " For details, " + slotsManual
 	case slices.MaxFunc(used, bySlots).Slots < h.MaxConcurrency:
-		f.Effect += " They are still rising. They begin again at --concurrency every few minutes, and rise while the " +
-			"answers stay as quick."
+		f.Effect += " inboxd is still measuring whether more would help. After a failure, that takes up to 2,000 " +
+			"accepted messages. The slots rise while the answers stay as quick, and begin again at --concurrency every few " +
+			"minutes."
 	case h.MaxConcurrency >= maxSlots:
 		f.Effect += " That is the highest maximum. If the handler can take more load, start another instance."
 	default:

@@ -23,7 +23,7 @@ func TestAdviceOnRisingSlots(t *testing.T) {
 		"slower answers":           {[]tally.Rise{{Slots: 20, Obstacle: tally.SlowerRisen}}, "slowed down", ""},
 		"a slow request":           {[]tally.Rise{{Slots: 10, Obstacle: tally.SlowRequest}}, "over 10s", ""},
 		"unused":                   {[]tally.Rise{unused}, "aren't all in use", ""},
-		"rising":                   {[]tally.Rise{{Slots: 20}}, "still rising", ""},
+		"rising":                   {[]tally.Rise{{Slots: 20}}, "still measuring", ""},
 		"no report":                {nil, "No instance has reported", ""},
 	} {
 		stats := inbox.HandlerStats{HandlerID: 1, Backlog: map[inbox.Status]inbox.Count{inbox.Pending: {N: 900}}}

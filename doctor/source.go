@@ -181,9 +181,9 @@ func (v *verdict) unsigned(s *inbox.Source) {
 	v.advise(severityNote, "source_refusing",
 		fmt.Sprintf("The source %s has refused %s, although the path token was right. The latest reason was %s",
 			s.Name, countedRequests(t), t.Reason),
-		"It accepts other requests, so the provider may also send a kind of notification that lacks the expected "+
-			"signature. Your app doesn't get those. If it needs them, read the provider's notes. This note ends a day "+
-			"after the last such request.",
+		"It has accepted other requests, so the provider may also send a kind of notification that lacks the expected "+
+			"signature. Your app doesn't get those. If it needs them, read the provider's notes. If all requests have been "+
+			"refused since, a proxy may be removing the signature. This note ends a day after the last such request.",
 	).addCommand("inboxd quarantine list --source " + s.Name).addCommand("inboxd providers show " + s.Provider)
 }
 

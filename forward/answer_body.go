@@ -27,11 +27,12 @@ import (
 const maxCheckedAnswer = 1 << 20
 
 // Each time that an unfinished answer is judged, all of it is decoded again. So that happens after each read only until
-// maxJudgedAtOnce bytes have been judged, and then after waits that begin at firstJudgeWait and double.
+// maxJudgedAtOnce bytes have been judged, and then after pauses: one judgePause, and one more for each bytesPerPause.
 const (
 	maxJudgedAtOnce = 4 << 10
 	leastJudged     = 128 // what a shorter part counts as
-	firstJudgeWait  = 250 * time.Millisecond
+	judgePause      = 250 * time.Millisecond
+	bytesPerPause   = 64 << 10
 )
 
 // maxZstdWindow is the limit for HTTP (RFC 9659 section 3).
@@ -144,11 +145,11 @@ func (a *arrivingAnswer) arrived() []byte {
 // awaitSuccess judges the answer now and then, if it has grown beyond the bytes that were judged. It returns true when
 // a part suffices, and false when ended is closed.
 func (a *arrivingAnswer) awaitSuccess(judge partJudge, judged int, ended <-chan struct{}) bool {
-	for wait := firstJudgeWait; ; wait *= 2 {
+	for {
 		select {
 		case <-ended:
 			return false
-		case <-time.After(wait):
+		case <-time.After(judgePause * time.Duration(1+judged/bytesPerPause)):
 		}
 		if part := a.arrived(); len(part) > judged {
 			if suffices, _ := judge(part); suffices {

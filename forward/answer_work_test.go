@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/asprovider"
@@ -52,6 +53,27 @@ func TestALongAnswerIsJudgedOnce(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestALateSuccessIsSoonNoticed has an answer that never ends, and whose success follows a long page after 8 s.
+func TestALateSuccessIsSoonNoticed(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		body, app := io.Pipe()
+		var succeededAt time.Time
+		go func() {
+			_, _ = io.WriteString(app, longPage[:8<<10])
+			<-time.After(8200 * time.Millisecond)
+			succeededAt = time.Now()
+			_, _ = io.WriteString(app, "[OK]")
+		}()
+		_, err := readAnswer(body, func() { _ = app.Close() }, func(part []byte) (bool, int) {
+			return strings.HasSuffix(string(part), "[OK]"), len(part)
+		})
+		if waited := time.Since(succeededAt); err != nil || waited > judgePause {
+			t.Errorf("the success was noticed after %s of simulated time, %v", waited, err)
+		}
+	})
 }
 
 func BenchmarkCheckLongAnswer(b *testing.B) {

@@ -32,7 +32,7 @@ var advice = map[string]string{
 	"requirement_failed": "the signature is valid, but the request is not meant for this source: check whether the " +
 		"source's settings name a different account",
 	"too_many_items": "the request is authentic, but its items need more memory than --intake-bytes: raise that " +
-		"setting, and verify with --refused-for too_many_items",
+		"setting; verifying the quarantined request stores it in any case",
 	"address":    "the client's address isn't in the source's allowed networks (--from)",
 	"basic_auth": "the basic auth user or password doesn't match the source's",
 	DifferentBody: "the request was acknowledged as a duplicate: a stored message has the same id but a " +

@@ -162,7 +162,8 @@ func (*batchQuarantine) TrimQuarantine(context.Context, []int64, inbox.Quarantin
 	return nil
 }
 
-// TestOperatorReleasesHugeBatch: the batch is kept, and is read again only if an operator selects it.
+// TestOperatorReleasesHugeBatch: the batch is kept. It passes the leader's dry run, so doctor reports it, and the
+// advised command stores it.
 func TestOperatorReleasesHugeBatch(t *testing.T) {
 	source := &inbox.Source{ID: 1, Name: "shop", Provider: "none", Enabled: true, Settings: []byte(`{"items": "json:$"}`)}
 	server, router := newTestServer(t, source)
@@ -181,12 +182,13 @@ func TestOperatorReleasesHugeBatch(t *testing.T) {
 		Snapshots: &fakeSnapshots{current: current, refresh: func() *inbox.Snapshot { return current }},
 	}
 	for _, test := range []struct {
-		filter inbox.QuarantineFilter
+		dryRun bool
 		want   int
-	}{{inbox.QuarantineFilter{}, 0}, {inbox.QuarantineFilter{RefusedFor: "too_many_items"}, 2000}} {
-		_, err := recheck.Run(t.Context(), inbox.Actor{}, test.filter, 0, 1, false)
-		if err != nil || store.accepted != test.want {
-			t.Errorf("with %+v, %d messages are stored, %v; want %d", test.filter, store.accepted, err, test.want)
+	}{{true, 0}, {false, 2000}} {
+		verified, err := recheck.Run(t.Context(), inbox.Actor{}, inbox.QuarantineFilter{}, 0, 1, test.dryRun)
+		if err != nil || verified[0].Refused != "" || store.accepted != test.want {
+			t.Errorf("dry run %t: %d messages are stored, %v; want %d, and no refusal", test.dryRun, store.accepted, err,
+				test.want)
 		}
 	}
 }

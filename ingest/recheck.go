@@ -46,11 +46,6 @@ const (
 	isHandshake = "handshake"            // it contains no message, and it is too late to answer it
 )
 
-// onlyIfSelected has the reasons of the requests that Run skips by default. An operator who rechecks everything after
-// fixing a secret doesn't want second copies of messages, messages that were refused on purpose, or a batch that takes
-// more memory than the intake.
-var onlyIfSelected = []string{inbox.DifferentBody, inbox.SourceDisabled, tooManyItems}
-
 // Run verifies up to limit requests that match the filter and have ids greater than after. It processes the oldest
 // first, so that the earlier of two messages with the same business key wins and ordered messages keep their order.
 // Unless dryRun is set, a request that now passes is stored with its original arrival time and leaves the quarantine.
@@ -58,7 +53,7 @@ var onlyIfSelected = []string{inbox.DifferentBody, inbox.SourceDisabled, tooMany
 //
 // Requests that were quarantined for inbox.DifferentBody are skipped unless the filter selects them by id or by that
 // reason. In that case their messages are stored in addition to the messages that have the same ids. Requests to a
-// disabled source, and batches that exceeded the intake, must be selected in the same way.
+// disabled source must be selected in the same way.
 func (c *Recheck) Run(
 	ctx context.Context, by inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, dryRun bool,
 ) ([]inbox.Verification, error) {
@@ -79,7 +74,9 @@ func (c *Recheck) Run(
 	}()
 	asked := len(f.IDs) > 0 || f.RefusedFor != ""
 	for _, q := range list {
-		if slices.Contains(onlyIfSelected, q.RefusedFor) && !asked {
+		if (q.RefusedFor == inbox.DifferentBody || q.RefusedFor == inbox.SourceDisabled) && !asked {
+			// An operator who rechecks everything after fixing a secret doesn't want second copies of messages, or
+			// messages that were refused on purpose.
 			verified = append(verified, inbox.Verification{Quarantined: q, Refused: q.RefusedFor})
 			continue
 		}
@@ -110,7 +107,7 @@ func (c *Recheck) verify(ctx context.Context, by inbox.Actor, id int64, dryRun b
 	for range maxReroutes {
 		snapshot := c.Snapshots.Current()
 		var s *submission
-		if s, v.Refused, v.RefusedDetail = c.read(snapshot, q); v.Refused != "" || dryRun {
+		if s, v.Refused, v.RefusedDetail = c.read(snapshot, q, dryRun); v.Refused != "" || dryRun {
 			return v, nil
 		}
 		s.route(snapshot)
@@ -134,8 +131,11 @@ func (c *Recheck) verify(ctx context.Context, by inbox.Actor, id int64, dryRun b
 	return v, fmt.Errorf("route a quarantined request: %w", errChanging)
 }
 
-// read verifies a quarantined request and returns its messages, or the reason why it is still refused.
-func (c *Recheck) read(snapshot *inbox.Snapshot, q *inbox.Quarantined) (s *submission, refused, detail string) {
+// read verifies a quarantined request and returns its messages, or the reason why it is still refused. A dry run may
+// get neither.
+func (c *Recheck) read(
+	snapshot *inbox.Snapshot, q *inbox.Quarantined, dryRun bool,
+) (s *submission, refused, detail string) {
 	source := snapshot.SourceByID(q.SourceID)
 	switch {
 	case source == nil:
@@ -177,9 +177,17 @@ func (c *Recheck) read(snapshot *inbox.Snapshot, q *inbox.Quarantined) (s *submi
 	if err == nil && (greeting != nil || request.Method != http.MethodPost) {
 		return nil, isHandshake, ""
 	}
+	authentic := false
+	if dryRun && q.RefusedFor == tooManyItems {
+		// The leader makes dry runs by itself. Only an operator may let a batch take more memory than the intake has.
+		request.Reserve = func(int, int) bool { authentic = true; return false }
+	}
 	var items []providers.Item
 	if err == nil {
 		items, err = verifier.Verify(request)
+	}
+	if authentic {
+		return nil, "", ""
 	}
 	if err != nil {
 		return nil, string(rejectionReason(err)), rejectionDetail(err)

@@ -13,7 +13,6 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
 // QuarantineCommand is `inboxd quarantine`.
@@ -201,8 +200,6 @@ func verifiedTable(w io.Writer, verified []client.Verified, dryRun bool) {
 			now = "kept, because its id is taken: verify it by its number"
 		case v.Request.RefusedFor == inbox.SourceDisabled && v.RefusedFor != nil && *v.RefusedFor == inbox.SourceDisabled:
 			now = "kept: when the source is enabled, verify it with --refused-for " + inbox.SourceDisabled
-		case v.RefusedFor != nil && *v.RefusedFor == tally.TooManyItems:
-			now = "kept, because it needs much memory: verify it with --refused-for " + tally.TooManyItems
 		case !v.Genuine:
 			now = "still refused: " + cli.OrDash(v.RefusedFor).String()
 			if v.Detail != nil {

@@ -48,7 +48,7 @@ func KindOf(reason string, resembles bool) Kind {
 // which neither a good request nor another refusal ends.
 var unkeptReasons = [...]string{
 	"too_large", "body_incomplete", "intake_full", "rate_limited", Misconfigured, "database_unavailable",
-	"commit_timeout", "spool_full", "confirmation_not_kept", "path_token", FurtherPath, InvalidPath,
+	"commit_timeout", "spool_full", "confirmation_not_kept", "path_token", FurtherPath, InvalidPath, TooManyItems,
 }
 
 // UnkeptPrefix begins the kinds of those tallies.
