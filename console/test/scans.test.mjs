@@ -89,4 +89,18 @@ test('every list says that its scan has stopped, and goes on', async t => {
     assert.equal(await within.locator('.list tbody tr').count(), 3)
   }
   await page.unrouteAll({ behavior: 'ignoreErrors' })
+
+  // On the server, only the scan of outcomes depends on other handlers' traffic.
+  await page.route(/\/api\/v1\/outcomes\?/, route => route.fulfill({ json: { items: [], next: '1' } }))
+  await inboxd.call('POST', '/handlers', { name: 'unused', url: app.url, sources: ['shop'] })
+  const latest = page.getByRole('region', { name: 'Latest answer' })
+  for (const [name, text] of [
+    ['quiet', 'Answered 200'],
+    ['unused', 'no attempts yet']
+  ]) {
+    await page.goto('/console/handlers/' + name)
+    await latest.getByText(text).waitFor()
+    assert.equal(await goOn(latest).count(), 0, name)
+  }
+  await page.unrouteAll({ behavior: 'ignoreErrors' })
 })

@@ -165,8 +165,15 @@ test('handlers that connect can’t create get the safeguards that fit them', as
     pull: true,
     sources: ['stripe'],
     ordering: 'key',
-    when_parked: 'skip'
+    when_parked: 'skip',
+    // Without these, an invoice that the workers reject would block the checkout that they need for it.
+    pass_rejected: true,
+    pass_after: '5s'
   })
+
+  await inboxd.call('POST', '/sources', { name: 'older', provider: 'stripe', variant: 'objects', mock: true })
+  await begin('For the provider', 'ledger', app.url, 'older')
+  assert.match(await create(page), /same secret or key.*a refund can reach the app before its payment/s)
 
   await begin('For inboxd', 'mixed', app.url, 'bare', 'orders', 'stripe', 'alipay')
   await create(page)
@@ -183,6 +190,10 @@ test('handlers that connect can’t create get the safeguards that fit them', as
     (await findings(inboxd)).filter(line => / no_.* warning/.test(line)),
     []
   )
+
+  await begin('For inboxd', 'everything', app.url)
+  await page.getByLabel('all, including').check()
+  assert.match(await create(page), /chosen for the sources that exist now/)
 
   await begin('For inboxd', 'relay', app.url, 'stripe')
   await page.getByRole('button', { name: 'Create', exact: true }).click()

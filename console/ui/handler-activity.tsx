@@ -17,27 +17,41 @@ type Failed = Scan<Schemas['AttemptList']['items'][number]>
 interface AnswerProps {
   failed: Failed
   done: Scan<Schemas['OutcomeEntry']>
+  recent: Scan<Schemas['Delivery']>
   unresolved: boolean // some deliveries have failed or are parked
   ping: string | undefined // the handler's name, if the user can ping it
   children?: ComponentChildren // the other buttons
 }
 
+type Success = Pick<Schemas['OutcomeEntry'], 'message' | 'finished_at' | 'response_status' | 'duration'>
+
+// latestSuccess ignores deliveries that an operator has finished. The scan of outcomes passes those of all handlers, so
+// it may stop before a quiet handler's. The list of deliveries doesn't, but it lacks the replays of older messages.
+function latestSuccess(done: AnswerProps['done'], recent: AnswerProps['recent']): Success | undefined {
+  const found = done.data?.items.find(o => o.claimed_at !== undefined)
+  if (found !== undefined || !done.stopped) return found
+  return recent.data?.items
+    .flatMap(({ finished_at, ...d }) => (d.status === 'DONE' && d.duration && finished_at ? { ...d, finished_at } : []))
+    .sort((a, b) => Date.parse(b.finished_at) - Date.parse(a.finished_at))[0]
+}
+
 // LatestAnswer shows the result of the latest attempt or ping. While failures are unresolved, it shows the latest of
 // them too. A failure is red only until the handler answers well.
-export function LatestAnswer({ failed, done, unresolved, ping, children }: AnswerProps): JSX.Element {
+export function LatestAnswer({ failed, done, recent, unresolved, ping, children }: AnswerProps): JSX.Element {
   const [pinged, setPinged] = useState<{ ok: boolean; at: number }>()
   const failure = failed.data?.items.find(f => !f.attempt.stale)
-  const success = done.data?.items.find(o => o.claimed_at !== undefined) // an operator finished the others
+  const success = latestSuccess(done, recent)
   const failedAt = failure === undefined ? 0 : Date.parse(failure.attempt.finished_at)
   const doneAt = success === undefined ? 0 : Date.parse(success.finished_at)
   const recovered = success !== undefined && failedAt <= doneAt
   const outdated = pinged !== undefined && (pinged.ok ? failedAt : doneAt) > pinged.at
   const reachable = pinged?.ok === true && !outdated && failure !== undefined && !recovered
   const loaded = failed.data !== undefined && done.data !== undefined
+  const neverUsed = recent.data?.items.length === 0 && !recent.stopped
   // The two scans reach back to different times. One that has found nothing may have stopped before the latest answer.
   // But a failure after the latest success would have left its delivery unresolved.
   const unsure = [...(failure || (success && !unresolved) ? [] : [failed]), ...(success ? [] : [done])].filter(
-    scan => scan.stopped
+    scan => scan.stopped && !neverUsed
   )
   const search = {
     stopped: unsure.length > 0,
@@ -71,7 +85,7 @@ export function LatestAnswer({ failed, done, unresolved, ping, children }: Answe
         ) : null}
         {!loaded || failure !== undefined || success !== undefined || search.stopped ? null : (
           <p class="quiet">
-            {(failed.data?.next ?? done.data?.next) === undefined
+            {neverUsed || (failed.data?.next ?? done.data?.next) === undefined
               ? 'The handler has no attempts yet.'
               : 'The latest deliveries were finished without an answer.'}
           </p>
@@ -91,7 +105,7 @@ function Answer({
   message,
   past
 }: {
-  of: Schemas['Attempt'] | Schemas['OutcomeEntry']
+  of: Schemas['Attempt'] | Success
   message: string
   past?: boolean
 }): JSX.Element {

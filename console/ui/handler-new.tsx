@@ -101,10 +101,13 @@ const result = ({ handler: h, secret, summary, warnings }: Created): JSX.Element
   <>
     <p>{summary}</p>
     {h.as_provider ? (
-      <details>
-        <summary>A secret for inboxd’s own signature, which your app doesn’t have to check</summary>
-        <OneTimeSecret text={secret} label="Copy the secret" />
-      </details>
+      <>
+        <p>If your app checks the provider’s signature, give it the same secret or key that the source has.</p>
+        <details>
+          <summary>A secret for inboxd’s own signature, which your app doesn’t have to check</summary>
+          <OneTimeSecret text={secret} label="Copy the secret" />
+        </details>
+      </>
     ) : (
       <>
         <p>Your service uses this secret to verify that a message comes from inboxd:</p>

@@ -23,18 +23,22 @@ async function placeholderURL(): Promise<string> {
   return items.map(h => /^https?:\/\/[^/?#@]+(?=[/?#]|$)/.exec(h.url)?.[0]).find(Boolean) ?? 'https://app.invalid'
 }
 
+const futureSources =
+  'The safeguards were chosen for the sources that exist now. After you add a source, run: inboxd doctor --production'
+
 // createHandler creates a handler in one request, so that it gets no message before it has its safeguards.
 export async function createHandler(h: NewHandler, writtenFor: WrittenFor, safeguards: boolean): Promise<Created> {
   const { plans, refusals } = safeguards ? await dryRuns(h) : { plans: [], refusals: [] }
   const body = { ...settingsOf(plans, h, writtenFor), ...h, as_provider: writtenFor === 'provider' }
   const made = await call('post', '/handlers', { body })
   // The response has the only copy of the secret, so nothing below may fail.
-  const missing = await review(h.name, writtenFor, safeguards).catch((e: Error) => [
+  const missing = await review(made.handler, writtenFor, safeguards).catch((e: Error) => [
     `The handler’s safeguards weren’t checked: ${e.message}`
   ])
   // A dry run knows only one source and no types, so its warnings can be wrong about any other subscription.
   const advice = writtenFor === 'provider' && h.sources?.join() === plans[0]?.source.name ? plans[0]?.warnings : []
   const warnings = [...refusals, ...(made.handler.warnings ?? []), ...(advice ?? []), ...missing]
+  if (safeguards && h.sources?.includes('*')) warnings.push(futureSources)
   // The form has already asked for the types, and for whom the app was written.
   const isAnswered = (text: string) => /gets every type of event|--as-provider$/.test(text)
   return {
@@ -74,22 +78,29 @@ function settingsOf(plans: Plan[], h: NewHandler, writtenFor: WrittenFor): Parti
   const merged: NewHandler = Object.assign({}, ...plans.map(p => p.configuration.handlers[0]))
   const { url: _, check_answer, ...settings } = merged
   if (isHTTP(h)) return writtenFor === 'provider' ? { ...settings, check_answer } : settings
-  // The other settings depend on HTTP answers.
-  const { ordering, when_parked, breaker_failures } = settings
-  return h.pull ? { ordering, when_parked } : { ordering, when_parked, breaker_failures }
+  // Only an HTTP handler has answers to keep, and workers need no breaker.
+  const { keep_answers: _kept, breaker_failures, ...shared } = settings
+  return h.pull ? shared : { ...shared, breaker_failures }
 }
 
+// limitsOrder has the kinds of a source's findings that make the summary's sentence on order less true.
+const limitsOrder = ['no_parent_key', 'no_ordering']
+
 // review accepts that an app for inboxd lacks as_provider. It returns the other findings, unless the user wants none.
-async function review(handler: string, writtenFor: WrittenFor, safeguards: boolean): Promise<string[]> {
-  const open = (await call('get', '/safeguards')).items.filter(f => f.handler === handler && f.severity !== 'note')
+async function review(h: Schemas['Handler'], writtenFor: WrittenFor, safeguards: boolean): Promise<string[]> {
+  const open = (await call('get', '/safeguards')).items.filter(f =>
+    f.handler
+      ? f.handler === h.name && f.severity !== 'note'
+      : f.source !== undefined && subscribes(h, f.source) && limitsOrder.includes(f.kind)
+  )
   const intended = open.find(f => f.kind === 'no_as_provider' && writtenFor === 'inboxd')
-  if (intended) await call('post', '/safeguards/accept', { body: { id: `${intended.kind}:${handler}` } })
+  if (intended) await call('post', '/safeguards/accept', { body: { id: `${intended.kind}:${h.name}` } })
   return open.filter(f => safeguards && f !== intended).map(f => [f.problem, f.effect, ...(f.commands ?? [])].join(' '))
 }
 
 function summaryOf(h: Schemas['Handler'], plans: Plan[], safeguards: boolean): string {
   const form = h.as_provider ? 'Your app gets each event in the provider’s own form' : 'inboxd signs each event'
-  const outage = h.breaker_failures ? ', and events keep their retries while the app is down' : ''
+  const outage = h.breaker_failures ? ', and an outage of the app uses up no retries' : ''
   const order =
     plans.flatMap(p => p.choices).find(c => c.setting === 'ordering' && c.value === h.ordering)?.reason ??
     (safeguards && plans.length === 0

@@ -68,6 +68,7 @@ export function HandlerPage({ name, me }: { name: string; me: Me }): JSX.Element
       <LatestAnswer
         failed={failed}
         done={done}
+        recent={deliveries}
         unresolved={unresolved}
         ping={me.may('operate') && !h.pull ? name : undefined}
       >
