@@ -30,7 +30,7 @@ type messagesList struct {
 	cli.RemoteFlags
 	cli.PageFlags
 	messageFilter
-	Failed bool                            `help:"List the failed and parked messages, as --status failed,parked does."`
+	Failed bool                            `help:"List only failed and parked messages, as --status failed,parked does."`
 	Order  *client.ListMessagesParamsOrder `enum:"desc,asc" help:"Sort order: desc lists the newest messages first, asc the oldest."`
 }
 
