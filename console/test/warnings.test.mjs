@@ -34,6 +34,8 @@ test('a source that an earlier release stored without a variant shows the one th
 test('a new handler shows its warnings', async t => {
   const inboxd = await start(t)
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers?new=1' })
+  await page.getByRole('radio', { name: 'For inboxd' }).check()
+  await page.getByLabel('all, including').check()
   await page.locator('input[name=name]').fill('orders')
   await page.locator('input[name=url]').fill('sqs://local/000000000000/orders.fifo?endpoint=http://127.0.0.1:1')
   await page.getByRole('button', { name: /^Create/ }).click()
