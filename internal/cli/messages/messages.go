@@ -30,8 +30,9 @@ type messagesList struct {
 	cli.RemoteFlags
 	cli.PageFlags
 	messageFilter
-	Failed bool                            `help:"List only failed and parked messages, as --status failed,parked does."`
-	Order  *client.ListMessagesParamsOrder `enum:"desc,asc" help:"Sort order: desc lists the newest messages first, asc the oldest."`
+	Failed bool `help:"List only failed and parked messages, as --status failed,parked does."`
+
+	Order *client.ListMessagesParamsOrder `enum:"desc,asc" help:"Sort order: desc lists the newest messages first, asc the oldest."`
 }
 
 // Validate rejects invalid combinations of flags. kong calls it after parsing.
