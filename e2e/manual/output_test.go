@@ -19,10 +19,13 @@ const (
 var (
 	varying  = regexp.MustCompile(`(…)|(` + timePattern + `)|(` + durationPattern + `)|(` + idPattern + `)`)
 	idPrefix = regexp.MustCompile(`^[a-z]+_`)
+	// Whether setup and migrate up print this line depends only on the machine's speed.
+	slowMigration = regexp.MustCompile(`(?m)^the migration takes long\b.*\n`)
 )
 
-// sameOutput reports whether a command has printed what a page shows, apart from ids, times and white space. An id
-// is a long word with letters and digits. The page can leave out lines, or a part of a line, with an ellipsis.
+// sameOutput reports whether a command has printed what a page shows, apart from ids, times, white space and the
+// notice of a slow migration. An id is a long word with letters and digits. The page can leave out lines, or a part of
+// a line, with an ellipsis.
 func sameOutput(shown, printed string) bool {
 	pattern := `\A`
 	for line := range strings.Lines(squeezed(shown)) {
@@ -49,7 +52,7 @@ func sameOutput(shown, printed string) bool {
 		}
 		pattern += regexp.QuoteMeta(line[end:])
 	}
-	return regexp.MustCompile(pattern + `\z`).MatchString(squeezed(printed))
+	return regexp.MustCompile(pattern + `\z`).MatchString(slowMigration.ReplaceAllString(squeezed(printed), ""))
 }
 
 // squeezed removes blank lines, and the spaces that align columns.
@@ -77,6 +80,8 @@ func TestSameOutput(t *testing.T) {
 		{"no time", shown, strings.Replace(shown, "2026-12-28 09:30:00", "never", 1), false},
 		{"one more line", shown, shown + "3\n", false},
 		{"a missing line", shown, "ID RECEIVED STATUS\n", false},
+		{"a slow migration", shown, "the migration takes long: it runs in the session 2657\n" + shown, true},
+		{"a blocked migration", shown, "the migration waits for a transaction, in the session 2657\n" + shown, false},
 		{"a long word", "signature_mismatch\n", "signature_missing\n", false},
 		{"lines left out", "a\n…\nd\n", "a\nb\nc\nd\n", true},
 		{"words left out", "a … d\n", "a b c d\n", true},
