@@ -1,0 +1,63 @@
+package gateway
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/startgate"
+	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/postgres/pgtest"
+)
+
+// openBehindGate returns a check whose gate is closed, and a pool that the gate guards.
+func openBehindGate(t *testing.T) (*gateCheck, *postgres.DB) {
+	t.Helper()
+	check := &gateCheck{gate: startgate.New(), otherReceives: &atomic.Bool{}}
+	db, err := postgres.Open(startgate.With(t.Context(), check.gate), pgtest.New(t).URL, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(db.Close)
+	return check, db
+}
+
+// TestLongWaitIsReported: an instance that waits alone delivers nothing, so its wait must lead to an incident.
+func TestLongWaitIsReported(t *testing.T) {
+	t.Parallel()
+	check, db := openBehindGate(t)
+	for name, c := range map[string]struct {
+		since         time.Time
+		otherReceives bool
+		want          error
+	}{
+		"the wait has just begun":          {time.Now().Add(time.Hour), false, periodic.ErrSkipped},
+		"the instance has waited alone":    {time.Now().Add(-time.Hour), false, errWaited},
+		"another instance stores webhooks": {time.Now().Add(-time.Hour), true, nil},
+	} {
+		check.since = c.since
+		check.otherReceives.Store(c.otherReceives)
+		why, reported := check.run(t.Context(), db)
+		if !errors.Is(why, startgate.ErrClosed) || !errors.Is(reported, c.want) {
+			t.Errorf("%s: run = %v, %v; want the closed gate, and %v", name, why, reported, c.want)
+		}
+	}
+}
+
+// TestWaitDoesNotHideAnOutage: the report names the database's error, and the wait starts again after the outage.
+func TestWaitDoesNotHideAnOutage(t *testing.T) {
+	t.Parallel()
+	check, db := openBehindGate(t)
+	check.since = time.Now().Add(-time.Hour)
+	check.otherReceives.Store(true)
+	db.Close()
+	why, reported := check.run(t.Context(), db)
+	if why == nil || errors.Is(why, startgate.ErrClosed) || !errors.Is(reported, why) {
+		t.Errorf("run = %v, %v; want the database's error twice", why, reported)
+	}
+	if !check.since.IsZero() {
+		t.Errorf("the wait still counts from %v", check.since)
+	}
+}
