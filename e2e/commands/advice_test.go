@@ -100,10 +100,11 @@ func TestAdviceForUnwantedTypes(t *testing.T) {
 				rig.Eventually(t, what, func() bool { return w.Count(t, `SELECT count(*) FROM `+what) == n })
 			}
 			post(0, "pi", "payment_intent.succeeded")
-			post(0, "pi", "payment_intent.created") // it waits, and is never tried
+			post(0, "pi", "payment_intent.created") // it waits, until it may pass the first
 			post(1, "pi", "payment_intent.created")
 			post(0, "ch", "charge.succeeded")
-			await(`delivery WHERE status = 'FAILED'`, 3)
+			await(`delivery JOIN inbox_message USING (id)
+				WHERE status = 'FAILED' AND message_id <> 'evt_payment_intent.created_0'`, 3)
 			post(0, "cs", wanted[0])
 			await(`outcome WHERE result = 'DONE'`, 1)
 			if earlier != "" {
@@ -112,10 +113,14 @@ func TestAdviceForUnwantedTypes(t *testing.T) {
 
 			commands := i.FindingWith(t, "types_rejected", `"charge.succeeded"`).Commands
 			i.Expect(t, 0, "handlers get stripe", commands...) // an alert names this command
+			// A discard leaves a delivery that is in flight, and the extra attempts begin 5 s after a failure.
+			i.Expect(t, 0, "handlers pause stripe")
+			await(`delivery WHERE status = 'PROCESSING'`, 0)
 			for _, command := range commands {
 				i.Shell(t, command)
 			}
 			await(`delivery`, 0)
+			i.Expect(t, 0, "handlers resume stripe")
 			post(2, "pi", "payment_intent.created")
 			post(2, "ch", "charge.succeeded")
 			post(2, "sub", wanted[1])
