@@ -150,7 +150,6 @@ func (m *model) endDelay(d *modelDelivery) bool {
 		return false
 	}
 	m.seen["end delay"]++
-	m.stepBackUntried(d)
 	d.requested = true
 	for _, o := range m.deliveries {
 		isAhead := d.inLane() && o.handler == d.handler && o.message.orderKey == d.message.orderKey &&

@@ -377,6 +377,9 @@ func (r *modelRun) act(t *rapid.T) {
 func (r *modelRun) actOn(t *rapid.T, d *modelDelivery, shown int64, result inbox.Status) {
 	r.log("the operator sets %s to %s, as shown: %t", d, result, shown == d.fence)
 	id := inbox.DeliveryID{Message: d.message.id, Handler: d.handler.id}
+	if !d.status.Finished() {
+		defer r.stepBackUntried(d) // the lane is put in order even if a guard refuses the action
+	}
 	if result == inbox.Pending {
 		_, err := r.db.Retry(t.Context(), modelOperator, id, shown)
 		r.mustAgree(t, err, r.retry(d, shown))

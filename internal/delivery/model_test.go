@@ -288,7 +288,6 @@ func (m *model) retry(d *modelDelivery, shownFence int64) bool {
 	m.seen["retry"]++
 	d.requested = true
 	m.enqueue(d)
-	m.stepBackUntried(d)
 	return true
 }
 
@@ -299,7 +298,6 @@ func (m *model) finish(d *modelDelivery, shownFence int64, result inbox.Status) 
 	}
 	m.seen["discard"]++
 	d.status, d.succeeded = result, d.succeeded || result == inbox.Done
-	m.stepBackUntried(d)
 	keepsKey := func(d *modelDelivery) bool { return d.succeeded || !d.is(inbox.Discarded) }
 	if key := d.message.messageType + "/" + d.message.bizKey; m.owners[key] == d.message &&
 		!slices.ContainsFunc(m.deliveriesOf(d.message), keepsKey) {
