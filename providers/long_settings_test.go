@@ -2,6 +2,7 @@ package providers_test
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -37,6 +38,14 @@ func saveSource(catalog *providers.Catalog, source *inbox.Source) {
 	_ = catalog.CheckSecretPlaces(source)
 	catalog.Warnings(source)
 	catalog.Objects(source)
+}
+
+func allocatedBy(do func()) int {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	do()
+	runtime.ReadMemStats(&after)
+	return int(after.TotalAlloc - before.TotalAlloc)
 }
 
 func TestLongSettingsAllocateLinearly(t *testing.T) {

@@ -1,3 +1,8 @@
+// The race detector changes what a program allocates: a sync.Pool drops items at random, and a buffer that grows is
+// allocated twice. The multiples in this file are those of an ordinary build.
+
+//go:build !race
+
 package providers_test
 
 import (
@@ -234,12 +239,4 @@ func checkAllocations(t *testing.T, v *providers.Verifier, name string, r *provi
 		t.Errorf("%s: %d bytes with %d reserved items allocate %d bytes, want at most %d times the body: %d",
 			name, size, reserved, got, multiple, want)
 	}
-}
-
-func allocatedBy(do func()) int {
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	do()
-	runtime.ReadMemStats(&after)
-	return int(after.TotalAlloc - before.TotalAlloc)
 }
