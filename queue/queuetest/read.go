@@ -319,10 +319,15 @@ func closeEndsNext(f *fixture) {
 func (f *fixture) answerToNext(r queue.Reader) error {
 	for {
 		_, err := r.Next(f.ctx, 1)
-		if err == nil || f.ctx.Err() != nil || !strings.Contains(err.Error(), "doesn't answer") {
+		if err == nil || f.ctx.Err() != nil || !gaveUp(err) {
 			return err
 		}
 	}
+}
+
+// gaveUp reports whether a driver's time has run out. A dial can notice that just before the driver does.
+func gaveUp(err error) bool {
+	return strings.Contains(err.Error(), "doesn't answer") || strings.Contains(err.Error(), "i/o timeout")
 }
 
 func findsQueue(f *fixture) {
