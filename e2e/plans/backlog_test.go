@@ -116,8 +116,11 @@ func judge(t *testing.T, all []execution) {
 // raisePrimaryKeys makes the primary keys cost one level more. A planner that expects one row chooses the index with
 // the fewest levels, and each connection remembers the levels that it last saw. So the plans would depend on which
 // connection has used which index. A partial index with more levels is left to the leader's VACUUM, which is off here.
+//
+// A level costs 0.125, and a lookup about 8.3. The planner treats total costs within 1% as equal, and then prefers
+// fewer levels. So the primary key's page must cost at least 0.21 more than the default of 4.
 func (s *shop) raisePrimaryKeys() {
-	s.exec(`CREATE TABLESPACE higher LOCATION '' WITH (random_page_cost = 4.13)`)
+	s.exec(`CREATE TABLESPACE higher LOCATION '' WITH (random_page_cost = 4.25)`)
 	s.exec(`ALTER INDEX delivery_pkey SET TABLESPACE higher`)
 	s.exec(`ALTER INDEX lane_pkey SET TABLESPACE higher`)
 }
