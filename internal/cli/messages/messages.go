@@ -32,7 +32,7 @@ type messagesList struct {
 	messageFilter
 	Failed bool `help:"List only failed and parked messages, as --status failed,parked does."`
 
-	Order *client.ListMessagesParamsOrder `enum:"desc,asc" help:"Sort order: desc lists the newest messages first, asc the oldest."`
+	Order *client.ListMessagesParamsOrder `enum:"desc,asc" help:"List the newest (desc) or the oldest (asc) first."`
 }
 
 // Validate rejects invalid combinations of flags. kong calls it after parsing.
