@@ -76,20 +76,28 @@ func TestALateSuccessIsSoonNoticed(t *testing.T) {
 	})
 }
 
+// needsTrueResult has a pattern that reads the whole answer, as some sheets have.
+const needsTrueResult = `{"accepted": [{"value": "{trim:body}", "matches": "(?is).*<result>true.*"}],
+	"accepted_text": "it"}`
+
 func BenchmarkCheckLongAnswer(b *testing.B) {
 	catalog, err := providers.Embedded()
 	if err != nil {
 		b.Fatal(err)
 	}
-	snapshot := &inbox.Snapshot{Sources: []*inbox.Source{{
-		ID: 1, Name: "shop", Provider: "none", Settings: []byte(`{"answer": ` + needsSuccess + `}`),
-	}}}
-	builder := &asprovider.Builder{Sheets: catalog, Snapshot: func() *inbox.Snapshot { return snapshot }}
-	rules, err := builder.DeliveryRules(b.Context(), 1)
-	if err != nil {
-		b.Fatal(err)
-	}
-	for b.Loop() {
-		checkBody(b, rules, strings.NewReader(longPage))
+	for name, rule := range map[string]string{"text": needsSuccess, "pattern": needsTrueResult} {
+		snapshot := &inbox.Snapshot{Sources: []*inbox.Source{{
+			ID: 1, Name: "shop", Provider: "none", Settings: []byte(`{"answer": ` + rule + `}`),
+		}}}
+		builder := &asprovider.Builder{Sheets: catalog, Snapshot: func() *inbox.Snapshot { return snapshot }}
+		rules, err := builder.DeliveryRules(b.Context(), 1)
+		if err != nil {
+			b.Fatal(err)
+		}
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				checkBody(b, rules, strings.NewReader(longPage))
+			}
+		})
 	}
 }

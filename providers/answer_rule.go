@@ -86,7 +86,7 @@ func (a *answerRule) Judge(r *resign.Request, answer []byte) *resign.WrongAnswer
 	var wrong resign.WrongAnswer
 	if !meets(&Request{Body: answer}, a.accepted) && meets(&Request{Header: r.Header, Body: r.Body}, a.acceptedFor) {
 		wrong.Expected, wrong.Got = a.acceptedText, a.describe(answer)
-		if saysFail.Match(answer) && !saysFail.MatchString(wrong.Got) {
+		if saysFail(answer) && !saysFail([]byte(wrong.Got)) {
 			wrong.Got += ", with a word for failure"
 		}
 	}
@@ -111,9 +111,13 @@ func meets(r *Request, conditions []requirement) bool {
 // firstWord matches a word or a short code, with its brackets or quotes, but no id and no email address.
 var firstWord = regexp.MustCompile(`^(["'\[<!?]{0,2}(?:[A-Za-z_]{1,20}|-?\d{1,4})["'\]>]{0,2})(?:$|[\s:,;!<]|\.$)`)
 
-// saysFail matches the usual word for a failure in English and in Chinese, which JSON may have escaped. A description
-// omits most of an answer, but doctor must know that the app reports failures with 200.
-var saysFail = regexp.MustCompile(`(?i)fail|\x{5931}\x{8d25}|\\u5931\\u8d25`)
+// saysFail reports whether a text has the usual word for a failure in English or in Chinese, which JSON may have
+// escaped. A description omits most of an answer, but doctor must know that the app reports failures with 200.
+func saysFail(text []byte) bool {
+	lower := string(bytes.ToLower(text))
+	return strings.Contains(lower, "fail") || strings.Contains(lower, "\u5931\u8d25") ||
+		strings.Contains(lower, `\u5931\u8d25`)
+}
 
 // describe says what an answer has instead of the accepted one.
 func (a *answerRule) describe(answer []byte) string {

@@ -46,6 +46,8 @@ func TestAnswerRules(t *testing.T) {
 				"ann@example.com": "15 bytes of other text", "13800138000": "11 bytes of other text",
 				`{"msg":"fail"}`:           "14 bytes of other JSON, with a word for failure",
 				"\u9a8c\u7b7e\u5931\u8d25": "12 bytes of other text, with a word for failure",
+				`{"msg":"FAILED"}`:         "16 bytes of other JSON, with a word for failure",
+				`{"msg":"\u5931\u8D25"}`:   "22 bytes of other JSON, with a word for failure",
 			},
 		},
 		"kuaidi100": {
