@@ -8,67 +8,105 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/instant"
 )
 
-// A rise finds an app's limit by exceeding it, and the message that meets the limit isn't to blame. So that failure is
-// excused: the delivery goes back to the queue as if it were untried. It keeps its retries, and nothing passes it.
+// This file handles the failures that a ramp-up itself causes. A ramp-up finds an app's limit by exceeding it, and the
+// message that meets the limit isn't to blame. So its failure is excused: the delivery goes back to the queue as if it
+// had never been tried. It keeps its retries, and nothing passes it.
 
 const (
-	quotaPeriod = time.Minute // how long after a rise a failure may be its effect
+	// quotaPeriod is the period of the quotas that the rules allow for. A failure may be the effect of an added slot
+	// for this long. With a shorter time, the failures at a quota per minute would break the order. With a longer one,
+	// failures with other causes would be excused for longer, and be reported later.
+	quotaPeriod = time.Minute
 
-	// longestLead is below the minute without an acceptance that opens a critical incident.
+	// longestLead limits the wait for a quota. It must stay below the minute without an acceptance that opens a
+	// critical incident. With a shorter time, more waits would end before the quota is renewed.
 	longestLead = 45 * time.Second
 
-	quotaFailures   = 10 // this many messages that fail in a row look like a quota
-	failuresPerWork = 3  // an acceptance that takes the usual time makes up for this many
+	// quotaFailures is how many different messages must fail in a row to look like a quota. With a lower number, a few
+	// bad messages would pause the slots and cause a setback. With a higher one, a quota that stops only a few busy
+	// keys would go unnoticed, and their order would break.
+	quotaFailures = 10
 
-	// A slot pauses only after a quick failure. Slow ones are no flood, and a run of them is long enough without pauses.
-	quotaPause, quickFailure = 3 * time.Second, 250 * time.Millisecond
+	// failuresPerAcceptance is how many failures one acceptance cancels. With a lower number, an app that rejects many
+	// messages would look like a quota. With a higher one, a few acceptances would hide a real quota.
+	failuresPerAcceptance = 3
+
+	// quotaPause is how long a slot stays unused after a failure while a quota is suspected. With a shorter time, more
+	// requests would fail. With a longer one, the renewed quota would be noticed later.
+	quotaPause = 3 * time.Second
+
+	// A slot pauses only after a failure within quickFailure. With a longer time, the pauses could stretch a run of
+	// slow bad messages into a critical incident. With a shorter one, more quotas would get requests at full speed.
+	quickFailure = 250 * time.Millisecond
 )
 
-// lead is the time that added slots have gained. If they use up a quota that is enough for the concurrency, that is
-// renewed within the lead. No status tells a quota from bad messages, but waiting that long costs only what was gained.
+// lead is how far the added slots have put a handler ahead of its concurrency. If they exhaust the app's quota, inboxd
+// can wait that long, and still finish no later than without them.
+//
+// Suppose that an app takes 200 ms, and accepts 3,000 messages a minute. Ten slots would use that quota in 60 s. If 30
+// slots use it in 20 s, the lead is 40 s, and the quota is renewed just as the lead ends. No status tells a quota from
+// a run of bad messages, but a wrong guess costs only the time that was gained.
 type lead struct {
-	since, until time.Time // the concurrency alone would be busy during this time
-	risenAt      time.Time // when an added slot was last used
-	failures     float64   // of different messages, less what acceptances have made up for
-	failingSince time.Time // when failures was last 0
+	since           time.Time // when the lead began
+	until           time.Time // when the concurrency alone would have finished what the app has accepted
+	addedSlotUsedAt time.Time
+
+	failures     float64   // the number of different messages that have failed, less what acceptances have cancelled
+	failingSince time.Time // when the present run of failures began
 }
 
-// left returns what remains of the lead.
+// left returns what remains of the lead. It ends at the latest a quotaPeriod after an added slot was last used.
 func (l *lead) left(now time.Time) time.Duration {
-	return max(instant.Earliest(l.until, l.risenAt.Add(quotaPeriod)).Sub(now), 0)
+	return max(instant.Earliest(l.until, l.addedSlotUsedAt.Add(quotaPeriod)).Sub(now), 0)
 }
 
-// count takes a result. usual has the answers that the concurrency alone has got.
-func (l *lead) count(h *inbox.Handler, request Request, result *inbox.Result, usual *round, now time.Time) {
+// suspectsQuota reports whether the added slots seem to have used up a quota of the app.
+func (l *lead) suspectsQuota(now time.Time) bool {
+	return l.failures >= quotaFailures && l.left(now) > 0
+}
+
+// observe updates the lead and the count of failures with a result.
+func (l *lead) observe(h *inbox.Handler, request Request, result *inbox.Result, baseline *round, now time.Time) {
 	if l.left(now) == 0 {
 		l.since, l.until, l.failures = now, now, 0
 	}
 	if l.failures == 0 {
 		l.failingSince = now
 	}
-	hasJustFailed := result.WasExcused || result.FailingFor > 0 && result.FailingFor < now.Sub(l.since)
 	switch {
 	case result.Verdict == inbox.VerdictDone:
+		// Ten slots would have needed 20 ms more for an answer of 200 ms.
 		l.until = instant.Earliest(l.until.Add(result.Duration/time.Duration(h.Concurrency)), now.Add(longestLead))
-		l.failures = max(l.failures-failuresPerWork*l.weight(request, result, usual), 0)
-	case mayBeALimit(result) && Classify(result) != Unreachable && !hasJustFailed:
-		l.failures = min(l.failures+1, 2*quotaFailures)
+		l.failures = max(l.failures-failuresPerAcceptance*l.weight(request, result, baseline), 0)
+	case l.pointsToQuota(result, now):
+		l.failures = min(l.failures+1, 2*quotaFailures) // with this cap, four acceptances end the suspicion
 	}
 }
 
-// weight returns how much an acceptance speaks against a used-up quota.
-func (l *lead) weight(request Request, accepted *inbox.Result, usual *round) float64 {
-	if request.at.Before(l.failingSince) { // it may have got the last of the quota
-		return usual.failures()
-	}
-	work := min(float64(accepted.Duration)/float64(max(usual.mean(), 1)), 1)
-	return work * work // a type that the app ignores needs no quota
+// pointsToQuota reports whether a failure counts as a sign of a quota. Each message counts only once in a lead, because
+// the repeated failures of a few bad messages are no such sign.
+func (l *lead) pointsToQuota(result *inbox.Result, now time.Time) bool {
+	alreadyCounted := result.WasExcused || result.FailingFor > 0 && result.FailingFor < now.Sub(l.since)
+	return mayBeALimit(result) && Classify(result) != Unreachable && !alreadyCounted
 }
 
-func (l *lead) overQuota(now time.Time) bool { return l.failures >= quotaFailures && l.left(now) > 0 }
+// weight returns how strongly an acceptance shows that quota is left. It is 1 for a normal acceptance, and less in two
+// cases:
+//   - A request that was sent before the failures began may have got the last of the quota. It only makes up for the
+//     failures that the baseline had too.
+//   - A very quick answer may be for a type that the app ignores, which needs no quota. An answer in a tenth of the
+//     baseline's time has a weight of 0.01.
+func (l *lead) weight(request Request, accepted *inbox.Result, baseline *round) float64 {
+	if request.sentAt.Before(l.failingSince) {
+		return baseline.failureRatio()
+	}
+	share := min(float64(accepted.Duration)/float64(max(baseline.mean(), 1)), 1)
+	return share * share
+}
 
-// excuses reports whether a rise may have caused a result. A message is excused again only for a quota. That is a
-// setback, so the excuses end within quotaPeriod.
+// excuses reports whether a result is a failure that the added slots may have caused. A message is excused a second
+// time only for a quota. A quota causes a setback, after which no added slot is used, so the excuses end within
+// quotaPeriod.
 func (l *lead) excuses(request Request, result *inbox.Result, now time.Time) bool {
 	untried := result.RetryCount == 0 && result.FailingFor == 0 && result.ProbeUntil.IsZero()
 	asked, _ := AskedFor(result, true)
@@ -76,11 +114,20 @@ func (l *lead) excuses(request Request, result *inbox.Result, now time.Time) boo
 	case !untried, result.Verdict != inbox.VerdictRetry, !mayBeALimit(result), asked > quotaPeriod:
 		return false
 	case result.ResponseStatus == http.StatusTooManyRequests:
-		return now.Sub(l.risenAt) < quotaPeriod
+		return now.Sub(l.addedSlotUsedAt) < quotaPeriod
 	case result.WasExcused:
-		return l.overQuota(now)
+		return l.suspectsQuota(now)
 	}
-	return request.added || l.left(now) > 0
+	return request.inAddedSlot || l.left(now) > 0
+}
+
+// slotPause returns how long a slot stays unused after a failure. A quota that answers 500 opens no breaker, so without
+// a pause its quick failures would run through the whole backlog.
+func (l *lead) slotPause(failure *inbox.Result, now time.Time) time.Duration {
+	if l.suspectsQuota(now) && failure.Duration < quickFailure {
+		return min(quotaPause, l.left(now))
+	}
+	return 0
 }
 
 // mayBeALimit reports whether a result is a failure that a limit of the app would explain. Any status is, because some

@@ -11,22 +11,30 @@ import (
 )
 
 const (
-	// riseStep is how many slots are added within the time of one answer. If all their requests fail, that is still too
-	// few to open the breaker.
-	riseStep = 4
-	// riseBytes is the size of the bodies in flight from which added slots are taken back.
-	riseBytes = 64 << 20
+	// mostBytes is the size of the bodies in flight from which added slots are taken back. With a higher number, each
+	// handler could take more of the instance's memory. With a lower one, large bodies would get fewer added slots.
+	mostBytes = 64 << 20
 
-	restAnswers  = 150 // a rest lasts as long as this many answers, and at least a minute
-	afterOutage  = 10 * time.Second
-	afterSetback = 15 * time.Minute
-	unusedAfter  = 10 * time.Second // slots that haven't been full for this long are reported as unused
+	// waitAfterTrouble is the time from the end of failures to the next baseline. With a shorter time, an app that is
+	// still starting would be measured, and would get more requests. With a longer one, its backlog would wait longer.
+	waitAfterTrouble = 10 * time.Second
 
-	// Failures per accepted message. More than the usual ones end a rise, and more than tolerated are an outage.
-	unnoticedFailures, toleratedFailures = 0.01, 0.2
+	// setbackLasts is how long a setback keeps the slots low. They rise with the first ramp-up after it. With a shorter
+	// time, the app's limit would be exceeded more often, and each time some requests fail. With a longer one, a false
+	// alarm would slow down a backlog for longer.
+	setbackLasts = 15 * time.Minute
+
+	// A ramp-up is forgotten if the slots haven't been full for idleAfter, or for the timeout if that is longer. With a
+	// longer time, a burst would hit an idle app with all added slots. With a shorter one, each gap in the traffic
+	// would cost a new ramp-up.
+	idleAfter = time.Minute
+
+	// Slots that haven't been full for unusedAfter are reported as unused. With a shorter time, the report would change
+	// with each gap in the traffic. With a longer one, it would name an obstacle that no longer matters.
+	unusedAfter = 10 * time.Second
 )
 
-// Setback is the reason why a handler's slots stay low for a long time.
+// Setback is the reason why a handler's slots stay low for 15 minutes.
 type Setback string
 
 // The setbacks.
@@ -40,198 +48,191 @@ var obstacles = map[Setback]tally.Obstacle{
 	TooManyRequests: tally.Throttled, MoreFailures: tally.Failures, Overdue: tally.SlowRequest,
 }
 
-// Rise raises a handler's slots from its concurrency towards its max_concurrency. After each round of answers that are
-// as quick as those with the concurrency, the slots may double. Then it rests and begins again, so it keeps no
-// measurement that could become outdated. The zero Rise is ready.
+// Rise raises a handler's slots from its concurrency towards its max_concurrency. It repeats a ramp-up about once a
+// minute, so it keeps no measurement that could become outdated. The zero Rise is ready.
 type Rise struct {
-	climb
-	lead      lead
-	inFlight  []Request // oldest first
-	bytes     int       // of their bodies
-	fullAt    time.Time // when all slots were last in use
-	changedAt time.Time // of the handler
-	strain    float64   // failures raise it and acceptances lower it; 1 is too much
+	ramp    rampUp
+	score   failureScore
+	lead    lead
+	ceiling ceiling
 
-	ceiling      int // what a setback has left
-	ceilingUntil time.Time
-	ceilingFor   Setback
+	inFlight  []Request // oldest first
+	bytes     int       // the size of their bodies
+	fullAt    time.Time // when all slots were last in use
+	changedAt time.Time // when the handler was last changed
 }
 
-// climb is what a Rise forgets when it begins again.
-type climb struct {
-	slots, goal   int // 0 while the handler's concurrency applies
-	former        int // the slots before the latest doubling
-	base, current round
-	restUntil     time.Time
-	obstacle      tally.Obstacle // what has last stopped or delayed it
+// ceiling is the highest number of slots during a setback.
+type ceiling struct {
+	slots int
+	until time.Time
+	why   Setback
 }
 
 // Request is a request in flight.
 type Request struct {
-	at           time.Time
-	slots, bytes int
-	added        bool // it has needed an added slot
+	sentAt      time.Time
+	slots       int  // how many slots there were then
+	bytes       int  // the size of its body
+	inAddedSlot bool // the concurrency alone wouldn't have had room for it
 }
 
-// Slots returns how many requests may be in flight, unless a Limit allows fewer.
+// Slots returns how many requests may be in flight, unless a Limit allows fewer. It restarts the ramp-up after the
+// cool-down, after a change of the handler, and if the handler has been idle.
 func (r *Rise) Slots(h *inbox.Handler, now time.Time) int {
 	changed := h.UpdatedAt.After(r.changedAt)
 	r.changedAt = instant.Latest(r.changedAt, h.UpdatedAt)
-	rested := !r.restUntil.IsZero() && now.After(r.restUntil)
-	if changed || rested || now.Sub(r.fullAt) > max(time.Minute, h.Timeout) {
-		r.beginAgain(now)
+	idle := now.Sub(r.fullAt) > max(idleAfter, h.Timeout)
+	if changed || idle || r.ramp.hasCooledDown(now) {
+		r.restart(now)
 	}
-	return max(min(r.slots, h.MaxConcurrency), h.Concurrency)
+	return max(min(r.ramp.slots, h.MaxConcurrency), h.Concurrency)
 }
 
-// Report describes the slots for operators. limit is the handler's Limit.
-func (r *Rise) Report(h *inbox.Handler, limit *Limit, now time.Time) tally.Rise {
-	risen := r.Slots(h, now)
-	report := tally.Rise{Slots: limit.Slots(h, risen)}
-	switch {
-	case report.Slots < risen:
-		report.Obstacle = tally.SlowRequest
-	case len(r.inFlight) < risen && now.Sub(r.fullAt) > unusedAfter:
-		report.Obstacle = tally.SlotsUnused
-	case risen >= h.MaxConcurrency:
-	case now.Before(r.ceilingUntil) && r.ceiling < h.MaxConcurrency:
-		report.Obstacle = obstacles[r.ceilingFor]
-	case len(r.inFlight) > 0 && now.Sub(r.inFlight[0].at) > h.Timeout/3:
-		report.Obstacle = tally.SlowRequest
-	default:
-		report.Obstacle = r.obstacle
+// restart returns to the concurrency, and measures a new baseline from the given time on. Until then it keeps the old
+// baseline, for the requests that are still in flight.
+func (r *Rise) restart(measureFrom time.Time) {
+	r.ramp = rampUp{baseline: r.ramp.baseline, current: round{since: instant.Latest(r.ramp.current.since, measureFrom)}}
+}
+
+// mostSlots returns the max_concurrency, or the ceiling during a setback.
+func (r *Rise) mostSlots(h *inbox.Handler, now time.Time) int {
+	if now.Before(r.ceiling.until) {
+		return min(h.MaxConcurrency, r.ceiling.slots)
 	}
-	return report
+	return h.MaxConcurrency
 }
 
 // Send notes a request with a body of that size. The caller must pass it to Observe.
 func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
-	request := Request{at: now, slots: r.Slots(h, now), bytes: bytes, added: len(r.inFlight) >= h.Concurrency}
+	request := Request{sentAt: now, slots: r.Slots(h, now), bytes: bytes, inAddedSlot: len(r.inFlight) >= h.Concurrency}
 	r.inFlight, r.bytes = append(r.inFlight, request), r.bytes+bytes
-	if request.added {
-		r.lead.risenAt = now
+	if request.inAddedSlot {
+		r.lead.addedSlotUsedAt = now
 	}
 	full := len(r.inFlight) >= request.slots
 	if full {
 		r.fullAt = now
 	}
 	switch {
-	case r.bytes >= riseBytes:
-		r.slots, r.goal, r.obstacle = min(r.slots, riseBytes/(r.bytes/len(r.inFlight))), 0, tally.LargeBodies
-	case full && request.slots < r.goal && r.current.accepted >= request.slots/2:
-		r.slots, r.current, r.obstacle = min(request.slots+riseStep, r.goal), round{since: now}, ""
+	case r.bytes >= mostBytes: // with bodies of 4 MiB, 16 slots remain
+		slotsThatFit := mostBytes / (r.bytes / len(r.inFlight))
+		r.ramp.slots, r.ramp.target, r.ramp.obstacle = min(r.ramp.slots, slotsThatFit), 0, tally.LargeBodies
+	case full:
+		r.ramp.step(request.slots, now)
 	}
 	return request
-}
-
-// Pause returns how long a slot stays unused after a failure. A quota that answers 500 opens no breaker, so quick
-// failures would otherwise run through the whole backlog.
-func (r *Rise) Pause(failure *inbox.Result, now time.Time) time.Duration {
-	if r.lead.overQuota(now) && failure.Duration < quickFailure {
-		return min(quotaPause, r.lead.left(now))
-	}
-	return 0
 }
 
 // Observe takes the result of a request, and sets its field Excused. If it causes a setback, it returns the reason.
 func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, now time.Time) Setback {
 	slots, oldest := r.Slots(h, now), r.inFlight[0]
+	r.removeInFlight(request)
+	r.lead.observe(h, request, result, &r.ramp.baseline, now)
+	result.Excused = r.lead.excuses(request, result, now)
+	if result.Verdict == inbox.VerdictRelease { // nothing was sent
+		return ""
+	}
+	// A quota may count requests per minute or hour, so no number above the concurrency is known to be safe.
+	if why := r.signOfQuota(result, now); why != "" {
+		return r.setBack(why, h.Concurrency, now)
+	}
+	// The oldest request counts, because a server may answer its first connections quickly and let the others wait.
+	if isOverdue(h, oldest, now) {
+		return r.abortRampUp(Overdue, oldest, now)
+	}
+	if tooMany := r.score.add(result, r.normalFailureRatio(h, request)); tooMany {
+		return r.abortRampUp(MoreFailures, request, now)
+	}
+	if r.ramp.current.includes(request) {
+		r.ramp.current.add(result)
+		r.ramp.judge(slotRange{concurrency: h.Concurrency, present: slots, most: r.mostSlots(h, now)}, oldest, now)
+	}
+	return ""
+}
+
+func (r *Rise) removeInFlight(request Request) {
 	at := slices.Index(r.inFlight, request)
 	r.inFlight, r.bytes = slices.Delete(r.inFlight, at, at+1), r.bytes-request.bytes
-	r.lead.count(h, request, result, &r.base, now)
-	result.Excused = r.lead.excuses(request, result, now)
+}
+
+// signOfQuota returns why the app's quota seems to be used up, or "" if it doesn't.
+func (r *Rise) signOfQuota(result *inbox.Result, now time.Time) Setback {
 	switch {
-	case result.Verdict == inbox.VerdictRelease:
-	case result.ResponseStatus == http.StatusTooManyRequests: // a quota may count minutes, so no number is known to fit
-		return r.setBack(TooManyRequests, h.Concurrency, now)
-	case r.lead.overQuota(now):
-		return r.setBack(MoreFailures, h.Concurrency, now)
-	case now.Sub(oldest.at) > h.Timeout/3: // a server may keep further connections waiting, and answer the others at once
-		return r.retreat(Overdue, oldest, now)
-	case r.strained(result, request.slots > h.Concurrency):
-		return r.retreat(MoreFailures, request, now)
-	case !request.at.Before(r.current.since):
-		r.current.add(result)
-		r.judge(h, slots, oldest, now)
+	case result.ResponseStatus == http.StatusTooManyRequests:
+		return TooManyRequests
+	case r.lead.suspectsQuota(now):
+		return MoreFailures
 	}
 	return ""
 }
 
-// strained counts a result, and reports whether too many have failed. It also does for the first acceptance after that,
-// because an outage ends only then.
-func (r *Rise) strained(result *inbox.Result, risen bool) bool {
-	was, usual := r.strain, toleratedFailures
-	if risen {
-		usual = r.base.failures() + unnoticedFailures
-	}
-	byChance := 5 + 40*usual // so many failures beyond twice the usual ones are unlikely
-	switch {
-	case result.Verdict == inbox.VerdictDone:
-		r.strain = max(r.strain-2*usual/byChance, 0)
-	case Classify(result).BlamesHandler(true):
-		r.strain = min(r.strain+0.4, 1)
-	default:
-		r.strain = min(r.strain+1/byChance, 1)
-	}
-	return max(was, r.strain) == 1
+func isOverdue(h *inbox.Handler, request Request, now time.Time) bool {
+	return now.Sub(request.sentAt) > overdueAfter(h)
 }
 
-// judge ends the round if it has shown enough.
-func (r *Rise) judge(h *inbox.Handler, slots int, oldest Request, now time.Time) {
-	most, risen := h.MaxConcurrency, slots > h.Concurrency
-	if now.Before(r.ceilingUntil) {
-		most = min(most, r.ceiling)
+// normalFailureRatio returns the failures per accepted message that are no cause for concern.
+func (r *Rise) normalFailureRatio(h *inbox.Handler, request Request) float64 {
+	if request.slots > h.Concurrency {
+		return r.ramp.baseline.failureRatio() + ratioMargin
 	}
-	complete := r.current.complete(slots, now) && !oldest.at.Before(r.current.since)
-	switch {
-	case risen && r.current.slowerThan(&r.base, complete):
-		r.slots, r.former, r.obstacle = min(r.former, slots), 0, tally.SlowerRisen
-		r.rest(now)
-	case !complete:
-		return
-	case slots >= most || !r.restUntil.IsZero():
-		r.rest(now)
-	case risen:
-		r.former, r.goal = slots, min(2*slots, most)
-	default:
-		r.base, r.goal = r.current, min(2*slots, most)
-	}
-	r.current = round{since: now}
+	return normalRatio
 }
 
-// rest ends at a full minute. So the instances begin again together, and none takes the queue that another has caused
-// for the handler's usual pace.
-func (r *Rise) rest(now time.Time) {
-	if r.goal = 0; r.restUntil.IsZero() {
-		r.restUntil = now.Add(max(time.Minute, restAnswers*r.base.mean())).Round(time.Minute)
-	}
-}
-
-// retreat reacts to the trouble of a request. That is a setback only if a rise may have caused it.
-func (r *Rise) retreat(why Setback, request Request, now time.Time) Setback {
-	if request.added {
+// abortRampUp returns to the concurrency because of a request's trouble. That is a setback only if the request was in
+// an added slot. If it was sent with 40 slots, the ceiling is 20. Otherwise the app has an outage of its own, and the
+// slots may rise again soon after it.
+//
+// It is called for each result until the failure score falls, including the first acceptance. So a request that is
+// still in flight from the step before, with 36 slots, can lower that ceiling to 18.
+func (r *Rise) abortRampUp(why Setback, request Request, now time.Time) Setback {
+	if request.inAddedSlot {
 		return r.setBack(why, request.slots/2, now)
 	}
-	r.beginAgain(now.Add(afterOutage))
-	r.obstacle = obstacles[why]
+	r.restart(now.Add(waitAfterTrouble))
+	r.ramp.obstacle = obstacles[why]
 	return ""
 }
 
-// setBack returns why, unless it only continues the latest setback.
-func (r *Rise) setBack(why Setback, ceiling int, now time.Time) Setback {
-	r.ceilingFor = why
-	if now.Before(r.ceilingUntil) {
-		if ceiling >= r.ceiling || now.Before(r.current.since) {
-			why = ""
-		}
-		ceiling = min(ceiling, r.ceiling)
+// setBack returns to the concurrency, and begins or extends a setback. Each call restarts the 15 minutes, so they count
+// from the end of the trouble. Of several ceilings, the lowest applies. The result is why, or "" if the trouble only
+// continues and needn't be logged again.
+func (r *Rise) setBack(why Setback, slots int, now time.Time) Setback {
+	isNew := true
+	if now.Before(r.ceiling.until) {
+		stillWaiting := now.Before(r.ramp.current.since) // for the end of waitAfterTrouble
+		isNew = slots < r.ceiling.slots && !stillWaiting
+		slots = min(slots, r.ceiling.slots)
 	}
-	r.ceiling, r.ceilingUntil = ceiling, now.Add(afterSetback)
-	r.beginAgain(now.Add(afterOutage))
+	r.ceiling = ceiling{slots: slots, until: now.Add(setbackLasts), why: why}
+	r.restart(now.Add(waitAfterTrouble))
+	if !isNew {
+		return ""
+	}
 	return why
 }
 
-// beginAgain returns to the concurrency. It keeps the base for the requests that are still in flight.
-func (r *Rise) beginAgain(at time.Time) {
-	r.climb = climb{base: r.base, current: round{since: instant.Latest(r.current.since, at)}}
+// Pause returns how long a slot stays unused after a failure. That is 0 unless a quota seems to be used up.
+func (r *Rise) Pause(failure *inbox.Result, now time.Time) time.Duration {
+	return r.lead.slotPause(failure, now)
+}
+
+// Report describes the slots for operators, with what keeps them below the maximum. limit is the handler's Limit.
+func (r *Rise) Report(h *inbox.Handler, limit *Limit, now time.Time) tally.Rise {
+	proposed := r.Slots(h, now)
+	report := tally.Rise{Slots: limit.Slots(h, proposed)}
+	switch {
+	case report.Slots < proposed:
+		report.Obstacle = tally.SlowRequest
+	case len(r.inFlight) < proposed && now.Sub(r.fullAt) > unusedAfter:
+		report.Obstacle = tally.SlotsUnused
+	case proposed >= h.MaxConcurrency: // there is no obstacle
+	case r.mostSlots(h, now) < h.MaxConcurrency:
+		report.Obstacle = obstacles[r.ceiling.why]
+	case len(r.inFlight) > 0 && isOverdue(h, r.inFlight[0], now):
+		report.Obstacle = tally.SlowRequest
+	default:
+		report.Obstacle = r.ramp.obstacle
+	}
+	return report
 }
