@@ -3,7 +3,6 @@ import { defineConfig } from 'vitepress'
 import { base, builtFolder, navigationFile, pagesFolder } from '../src/folders.ts'
 import type { Navigation } from '../src/navigation.ts'
 import { plainMarkdown } from '../src/plain-markdown.ts'
-import { search, searchEngine } from '../src/search/options.ts'
 
 const navigation: Navigation = JSON.parse(readFileSync(navigationFile, 'utf8'))
 
@@ -20,13 +19,25 @@ export default defineConfig({
   ignoreDeadLinks: 'localhostLinks',
   markdown: plainMarkdown,
   vite: {
-    plugins: [searchEngine],
     build: { chunkSizeWarningLimit: 2000 } // the search index is one file, and loads on first use
   },
   themeConfig: {
     ...navigation,
     logo: { src: '/icon.svg', alt: '' },
     outline: [2, 3],
-    search: { provider: 'local', options: search }
+    search: {
+      provider: 'local',
+      options: {
+        detailedView: true,
+        miniSearch: {
+          // By default, the "a" of a question matches every word that begins with it, so long sections come first.
+          // VitePress sends these functions to the browser as text, so they can't use outer names.
+          searchOptions: {
+            prefix: (_, index, words) => index === words.length - 1,
+            fuzzy: word => (word.length > 4 ? 0.2 : false)
+          }
+        }
+      }
+    }
   }
 })

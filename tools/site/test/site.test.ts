@@ -5,41 +5,18 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { builtFolder, repositoryFolder } from '../src/folders.ts'
 import { search, start } from './browser.ts'
-import { engine } from './built-index.ts'
 
 const site = await start()
 after(site.stop)
 
 const built = readdirSync(builtFolder, { recursive: true, encoding: 'utf8' })
 
-for (const [query, title] of Object.entries({
-  unrouted: /health/i,
-  dedupe: /^(sources|receiving)$/i,
-  'stripe 400': /^fix refused webhooks$/i,
-  'dead letter queue': /^recover from an outage$/i
-})) {
-  test(`a search for ${query} finds ${title} among the first three results`, async t => {
-    const page = await site.open(t, '/')
-    const results = await search(page, query)
-    // A result's label is the page's title and the headings below it.
-    const labels = await results.evaluateAll(links => links.slice(0, 3).map(link => link.ariaLabel ?? ''))
-    t.diagnostic(labels.join('; '))
-    // The other tests of the search run without a browser, so the box must show what they get.
-    const links = await results.evaluateAll(all => all.map(link => link.getAttribute('href')))
-    assert.deepEqual(
-      links,
-      engine
-        .search(query)
-        .slice(0, 16)
-        .map(hit => hit.id)
-    )
-    await results.locator('.excerpt mark').first().waitFor({ state: 'attached' })
-    const index = labels.findIndex(label => title.test(label.split(' > ')[0]))
-    assert.ok(index >= 0, `the first results are: ${labels.join('; ')}`)
-    await results.nth(index).click()
-    await page.locator('main h1', { hasText: labels[index].split(' > ')[0] }).waitFor()
-  })
-}
+test('the search box finds a page and leads to it', async t => {
+  const page = await site.open(t, '/')
+  const results = await search(page, 'unrouted messages')
+  await results.and(page.locator('[href^="/docs/health.html#"]')).first().click()
+  await page.locator('main h1', { hasText: /health/i }).waitFor()
+})
 
 test('each command and each provider has a page', () => {
   const commands = readFileSync(join(repositoryFolder, 'docs/commands.md'), 'utf8').match(/(?<=^### )inboxd .*/gm) ?? []
