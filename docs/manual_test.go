@@ -119,8 +119,8 @@ func designPages(t *testing.T) []string {
 	return append(pages, "ARCHITECTURE.md")
 }
 
-// TestDesignNamesExist: each name in backticks on a design page is a file or occurs in the code. Each module that
-// go.mod requires has a reason.
+// TestDesignNamesExist: each name in backticks on a design page is a file or occurs in the code, and each path of a Go
+// file exists. Each module that go.mod requires has a reason.
 func TestDesignNamesExist(t *testing.T) {
 	t.Parallel()
 	code := make(map[string]bool)
@@ -140,7 +140,9 @@ func TestDesignNamesExist(t *testing.T) {
 	for _, page := range designPages(t) {
 		for _, name := range nameInCode.FindAllStringSubmatch(string(readFile(t, "../"+page)), -1) {
 			_, err := os.Stat("../" + name[1])
-			if last := name[1][strings.LastIndex(name[1], ".")+1:]; err != nil && !code[last] {
+			last := name[1][strings.LastIndex(name[1], ".")+1:]
+			isGoPath := last == "go" && strings.Contains(name[1], "/") // the word "go" always occurs in the code
+			if err != nil && (isGoPath || !code[last]) {
 				t.Errorf("%s names %s, which isn't there", page, name[1])
 			}
 		}
