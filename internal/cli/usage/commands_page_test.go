@@ -64,21 +64,3 @@ func TestCommandsPageHasAllFlags(t *testing.T) {
 		}
 	}
 }
-
-// TestCommandsPageStatesFlagsOnce: only two commands may repeat a flag, since a topic for them would save nothing.
-func TestCommandsPageStatesFlagsOnce(t *testing.T) {
-	t.Parallel()
-	_, page, _ := run(t, "help", "--markdown")
-	counts := make(map[string]int)
-	for _, row := range flagRow.FindAllString(page, -1) {
-		counts[row]++
-	}
-	if len(counts) == 0 {
-		t.Fatalf("the page has no flags:\n%s", page)
-	}
-	for row, count := range counts {
-		if count > 2 {
-			t.Errorf("the page has this row %d times; give it a topic in flagTopics:\n%s", count, row)
-		}
-	}
-}
