@@ -81,6 +81,7 @@ linters:
             - $gostd
             - github.com/inboxd/inboxd/inbox$
             - github.com/inboxd/inboxd/internal/lib/document$
+            - github.com/inboxd/inboxd/internal/lib/queryremark$
             - github.com/inboxd/inboxd/internal/lib/resign$
             - github.com/inboxd/inboxd/internal/lib/sheetsetup$
             - github.com/inboxd/inboxd/internal/lib/messagetype$

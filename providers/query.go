@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/queryremark"
 	"github.com/inboxd/inboxd/providers/saved"
 )
 
@@ -215,7 +216,7 @@ const maxRemarkedParameters = 10
 
 func droppedRemarks(names []string) (remarks []string) {
 	for _, name := range names {
-		remark := fmt.Sprintf("query: %.64s looks like a credential, so it was not stored", name)
+		remark := queryremark.Dropped(name)
 		if len(remarks) < maxRemarkedParameters && !slices.Contains(remarks, remark) {
 			remarks = append(remarks, remark)
 		}

@@ -2,13 +2,13 @@ package stats
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/queryremark"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/pg"
 )
@@ -16,10 +16,6 @@ import (
 // parameterRefusals are the statuses with which apps answer if a parameter is missing. A failure has 200 if the app
 // has reported it in the body.
 var parameterRefusals = []int{200, 400, 401, 403, 404, 422, 500}
-
-// droppedRemark matches the remark that the package providers stores for a parameter. The sender chooses the name, so
-// only a plain one is quoted in a finding.
-var droppedRemark = regexp.MustCompile(`^query: ([\w.\[\]-]+) looks like a credential`)
 
 // readRefusedHeaders is a separate statement, so that a lock on the messages delays health only if an app refuses one.
 const readRefusedHeaders = `
@@ -51,8 +47,8 @@ func (db *DB) droppedParameters(ctx context.Context, failures []failure) (map[in
 	_, err := pgx.ForEachRow(rows, []any{&handler, &source, &headers}, func() error {
 		var names []string
 		for _, remark := range inbox.Headers(headers).Remarks() {
-			if m := droppedRemark.FindStringSubmatch(remark); m != nil {
-				names = append(names, m[1])
+			if name, ok := queryremark.Parameter(remark); ok {
+				names = append(names, name)
 			}
 		}
 		if names != nil {
