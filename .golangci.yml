@@ -199,7 +199,8 @@ linters:
             - $gostd
             - github.com/inboxd/inboxd/inbox$
 
-        libraries: # small packages with no knowledge of webhooks
+        # The lowest layer. Some of these packages have rules about webhooks, such as messagetype and webhookid.
+        libraries: # of inboxd they import only each other, and in tests internal/testing
           list-mode: lax
           files: ["${base-path}/internal/lib/**"]
           allow:
@@ -207,7 +208,7 @@ linters:
             - github.com/inboxd/inboxd/internal/testing/
           deny:
             - pkg: github.com/inboxd/inboxd
-              desc: a small library knows nothing of inboxd
+              desc: of inboxd, a small library imports only other small libraries
 
         test-support:
           list-mode: lax
