@@ -30,8 +30,10 @@ export default defineConfig({
       options: {
         detailedView: true,
         miniSearch: {
-          // By default, the "a" of a question matches every word that begins with it, so long sections come first.
           // VitePress sends these functions to the browser as text, so they can't use outer names.
+          // A name such as inboxd_breaker_open is one word, because each of its parts is on many pages.
+          options: { tokenize: text => text.split(/[^\p{L}\p{N}_]+/u) },
+          // By default, the "a" of a question matches every word that begins with it, so long sections come first.
           searchOptions: {
             prefix: (_, index, words) => index === words.length - 1,
             fuzzy: word => (word.length > 4 ? 0.2 : false)

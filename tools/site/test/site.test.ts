@@ -18,6 +18,12 @@ test('the search box finds a page and leads to it', async t => {
   await page.locator('main h1', { hasText: /health/i }).waitFor()
 })
 
+test('the search box finds the page that defines a metric', async t => {
+  const results = await search(await site.open(t, '/'), 'inboxd_breaker_open')
+  const links = await results.evaluateAll(all => all.slice(0, 3).map(link => link.getAttribute('href')))
+  assert.match(links.join(' '), /\/docs\/metrics\.html/)
+})
+
 test('each command and each provider has a page', () => {
   const commands = readFileSync(join(repositoryFolder, 'docs/commands.md'), 'utf8').match(/(?<=^### )inboxd .*/gm) ?? []
   const sheets = readdirSync(join(repositoryFolder, 'providers/sheets')).filter(file => file.endsWith('.yaml'))
