@@ -231,12 +231,17 @@ func startProgram(ctx context.Context, path string, args ...string) (*child, err
 	if err != nil {
 		return nil, err
 	}
+	return c, c.startReading()
+}
+
+// startReading starts the child with a pipe for its standard output.
+func (c *child) startReading() error {
 	pipe, err := c.cmd.StdoutPipe()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	c.stdout = bufio.NewReader(pipe)
-	return c, c.start()
+	return c.start()
 }
 
 // startChildTo is like startChild, but redirects the child's standard output to a file.

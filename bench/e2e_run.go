@@ -131,7 +131,7 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	if err != nil {
 		return run, err
 	}
-	load, err := startWarmLoad(ctx, "--to=http://"+address, "--database-url="+subject.sourceURL,
+	load, err := startLoadWhenEmpty(ctx, conn, "--to=http://"+address, "--database-url="+subject.sourceURL,
 		fmt.Sprintf("--rate=%d", kind.rate), fmt.Sprintf("--connections=%d", cmd.Connections),
 		fmt.Sprintf("--messages=%d", messages), fmt.Sprintf("--size=%d", cmd.Size), "--times",
 		fmt.Sprintf("--one-key=%t", kind.oneKey))

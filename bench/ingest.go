@@ -237,6 +237,7 @@ type loadCommand struct {
 	OneKey      bool
 
 	CountRefused bool // count the 503s, instead of failing at the first
+	AwaitEOF     bool // after the warm-up, wait until standard input is closed
 }
 
 // loadVerifier returns the verifier of the benchmarks' source, which also signs its messages.
@@ -254,6 +255,27 @@ func startWarmLoad(ctx context.Context, args ...string) (*child, error) {
 	}
 	_, err = load.line()
 	return load, err
+}
+
+// startLoadWhenEmpty is like startWarmLoad, but starts the measurement only after the warm-up messages have been
+// delivered. Otherwise a slow app's backlog from the warm-up would add a tenth to the measured time.
+func startLoadWhenEmpty(ctx context.Context, conn *pgx.Conn, args ...string) (*child, error) {
+	load, err := newChild(ctx, "", append([]string{"bench", "load", "--await-eof"}, args...)...)
+	if err != nil {
+		return nil, err
+	}
+	stdin, err := load.cmd.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	defer stdin.Close()
+	if err := load.startReading(); err != nil {
+		return nil, err
+	}
+	if _, err := load.line(); err != nil {
+		return nil, err
+	}
+	return load, awaitEmpty(ctx, conn)
 }
 
 // loadReport follows the line that startWarmLoad waits for.
@@ -303,6 +325,11 @@ func (cmd *loadCommand) Run(ctx context.Context, p *Program) error {
 		return err
 	}
 	fmt.Fprintln(p.Out, "warm")
+	if cmd.AwaitEOF {
+		if _, err := io.Copy(io.Discard, os.Stdin); err != nil {
+			return fmt.Errorf("wait for the start: %w", err)
+		}
+	}
 	report := loadReport{Started: time.Now(), MeanBody: float64(size) / float64(len(requests))}
 	on503 := failOn503
 	if cmd.CountRefused {
