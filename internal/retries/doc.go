@@ -18,7 +18,7 @@
 // checks. A new message usually passes it unchecked then, but waits for the check if the lane has only just begun to
 // fail.
 //
-// Here the handler has a pass_after of 5 s and a backoff from 5 s, and answers message 1 with 500:
+// Here the handler has a pass_after of 5 s and a backoff from 5 s without jitter, and answers message 1 with 500:
 //
 //	time  what happens                                                          decided in
 //	0:00  Message 1 fails. The failure is of the kind Rejected.                 failure.go
