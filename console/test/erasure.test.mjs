@@ -1,6 +1,6 @@
 // Erasing one message, and all messages that a search finds.
 import assert from 'node:assert/strict'
-import { look, open, start } from './inboxd.mjs'
+import { look, open, searchUntil, start } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
 import { test } from './suite.mjs'
 
@@ -30,6 +30,7 @@ test('an admin erases a message, and then a customer', async t => {
   await look(page, 'erased-message')
 
   await page.goto(inboxd.url + '/console/messages?text=ada@example.com')
+  await searchUntil(page, 'which is all of them')
   await page.getByRole('button', { name: 'Erase…' }).click()
   await dialog.getByText('1 message and 0 quarantined requests will be erased').waitFor()
   await dialog.getByLabel('Reason').fill('ticket 4712')

@@ -39,6 +39,17 @@ export async function until(f) {
   }
 }
 
+/** searchUntil waits for a text. A search stops after a second, so on a slow machine it has to be continued. */
+export async function searchUntil(/** @type {Page} */ page, /** @type {string} */ text) {
+  const stopped = page.getByText(/^(All matches, at least|No match in the latest messages)/)
+  const goOn = page.getByRole('button', { name: 'Search further back' })
+  await until(async () => {
+    // Unlike a click, dispatching waits for no button. The search may have ended meanwhile.
+    if (await stopped.isVisible()) await goOn.evaluateAll(buttons => buttons[0]?.dispatchEvent(new Event('click')))
+    return page.getByText(text).isVisible()
+  })
+}
+
 /** Inboxd is an instance with its own database. */
 export class Inboxd {
   #process

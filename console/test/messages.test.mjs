@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { handler, look, lookAround, open, start, twoScreens, until } from './inboxd.mjs'
+import { handler, look, lookAround, open, searchUntil, start, twoScreens, until } from './inboxd.mjs'
 import { lockClipboard, test } from './suite.mjs'
 
 const secret = 'the shop and the tests know it'
@@ -89,7 +89,7 @@ test('all messages, and one', async t => {
     page.getByRole('link', { name: 'order.paid' }).first().waitFor()
   )
   await each(t, inboxd, token, '/messages?text=SKU&last=24h', 'search', page =>
-    page.getByText('Searched 12 messages, which is all').waitFor()
+    searchUntil(page, 'Searched 12 messages, which is all')
   )
   await each(t, inboxd, token, '/messages/' + parked, 'message', page =>
     page.getByText('"no such article').first().waitFor()

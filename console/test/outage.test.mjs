@@ -1,6 +1,6 @@
 // The support tasks after an outage, in one scene: each page must say what has happened.
 import assert from 'node:assert/strict'
-import { handler, look, lookAround, open, start, twoScreens, until } from './inboxd.mjs'
+import { handler, look, lookAround, open, searchUntil, start, twoScreens, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
 import { test } from './suite.mjs'
 
@@ -138,7 +138,7 @@ test('after an outage, the charts, lists, results and the audit agree', async t 
 
   await t.test('the audit has one row for each job, and finds them by the handler', async () => {
     await go('/messages?text=b1@x')
-    await text(`All ${orders / 2} matches`)
+    await searchUntil(page, `All ${orders / 2} matches`)
     await button('Erase…').click()
     await dialog.getByLabel('Reason').fill('ticket 9')
     await button('Erase').click()
