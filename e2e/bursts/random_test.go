@@ -31,6 +31,15 @@ var (
 	connectedSources = []string{"stripe", "gocardless", "woocommerce"} // made by `inboxd connect`
 )
 
+const (
+	connectedTimeout = 20 * time.Second
+
+	// longestRejection is how long an app rejects one event. The last rejection may be a slow answer that takes the
+	// whole timeout, and it must be recorded within the grace period. Otherwise it would count as the check that lets
+	// later events pass.
+	longestRejection = retries.Grace - connectedTimeout - 5*time.Second
+)
+
 // TestCombined draws handlers' settings, events, outages and operators' actions, and lets judge compare what senders
 // and handlers saw. A seed fixes the steps, but not what inboxd is doing at each of them. Each seed takes every way
 // into a lane, except that only odd seeds have a spool.
@@ -134,7 +143,8 @@ func (s *scenario) addConnected(t *testing.T, provider string) {
 	h := s.newHandler(provider)
 	h.app, h.source, h.ordered = s.connect(t, provider, s.answers(t, h)), provider, true
 	s.Call(t, http.MethodPatch, "/handlers/"+h.name, map[string]any{
-		"timeout": "20s", "backoff_base": "100ms", "backoff_cap": "1s", "max_retry_count": 100, "breaker_pause": "1s",
+		"timeout": connectedTimeout.String(), "breaker_pause": "1s",
+		"backoff_base": "100ms", "backoff_cap": "1s", "max_retry_count": 100,
 	}, nil)
 	s.connected = append(s.connected, h)
 }
@@ -155,7 +165,7 @@ func (s *scenario) addHandler(t *testing.T) string {
 }
 
 // answers returns the decisions of a handler's app. Some answers are slow, and some are failures. The app accepts an
-// event that it has rejected for the hold of pass_rejected, so that strict order is due however slowly the steps run.
+// event that it has rejected for longestRejection, so that strict order is due however slowly the steps run.
 func (s *scenario) answers(t *testing.T, h *drawnHandler) func(event string) bool {
 	rejectedSince := map[string]time.Time{} // guarded by s.mu
 	return func(event string) bool {
@@ -163,15 +173,15 @@ func (s *scenario) answers(t *testing.T, h *drawnHandler) func(event string) boo
 		h.attempts[event]++
 		luck := crc32.ChecksumIEEE(fmt.Append(nil, h.name, event, h.attempts[event])) % 10
 		since, wasRejected := rejectedSince[event]
-		graceIsOver := wasRejected && time.Since(since) >= retries.Grace
-		accepts, nextStep := graceIsOver || luck > 0 && !h.down, s.nextStep
+		mustAccept := wasRejected && time.Since(since) >= longestRejection
+		accepts, nextStep := mustAccept || luck > 0 && !h.down, s.nextStep
 		if accepts {
 			delete(rejectedSince, event)
 		} else if !wasRejected {
 			rejectedSince[event] = time.Now()
 		}
 		s.mu.Unlock()
-		if luck >= 7 && nextStep != nil && !graceIsOver {
+		if luck >= 7 && nextStep != nil && !mustAccept {
 			select {
 			case <-nextStep:
 			case <-t.Context().Done():
