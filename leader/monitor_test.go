@@ -141,14 +141,16 @@ func TestMonitorAnnouncesEachChangeOnce(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			m := &monitored{}
-			m.run(t)
-			for _, p := range test.phases {
+			for i, p := range test.phases {
 				_ = m.do("", func() {
 					m.state, m.fails, m.snapshot = p.state, p.fails, &inbox.Snapshot{Handlers: []*inbox.Handler{books}}
 					if !p.unheard {
 						m.snapshot.Handlers = append(m.snapshot.Handlers, pager)
 					}
 				})
+				if i == 0 { // the monitor needs a snapshot from its start
+					m.run(t)
+				}
 				time.Sleep(p.seconds * time.Second) // of the bubble's clock
 			}
 			synctest.Wait()
