@@ -23,6 +23,9 @@ const (
 	// readLatest has the latest acceptance of each suspect m, and of the newest messages n of its key. The handler must
 	// get those last. One statement reads the deliveries and the job's cursor, so that it can't miss a message that the
 	// job is just replaying.
+	//
+	// The slack is added to n.received_at, so that no index matches that condition. Otherwise PostgreSQL may read the
+	// whole primary key for each suspect. The price is a lookup in each older partition.
 	readLatest = `
 SELECT s.no, n.id, n.event_time, n.received_at, n.message_type, o.last_at,
        CASE WHEN n.id = s.id
@@ -43,7 +46,7 @@ LEFT JOIN LATERAL (
     SELECT j.id, j.cursor, j.top FROM ` + jobsOfSuspect + ` AND j.status = 'running' ORDER BY j.id DESC LIMIT 1
 ) AS running ON true
 CROSS JOIN LATERAL (
-    (` + ofKey + afterM + ` AND n.received_at >= m.received_at - @slack::interval
+    (` + ofKey + afterM + ` AND n.received_at + @slack::interval >= m.received_at
      ORDER BY n.ordering_key DESC, n.id DESC LIMIT 100)
     UNION ALL
     SELECT m.id, m.received_at, m.event_time, m.message_type
