@@ -26,12 +26,6 @@ var handlers = map[string]string{
 	"deleted": "--ordering key",
 }
 
-// makeComingDays stands in for the task partitions, which doesn't run here. The task partitions_left wants three days,
-// also if midnight passes during the test.
-const makeComingDays = `
-SELECT make_partition(p, (now() AT TIME ZONE 'UTC')::date + day)
-FROM unnest('{inbox_message, outcome, attempt}'::text[]) AS p, generate_series(1, 3) AS day`
-
 // TestSuddenBacklog judges every statement that an instance runs, while the statistics say that the tables are empty.
 func TestSuddenBacklog(t *testing.T) {
 	t.Parallel()
@@ -54,7 +48,6 @@ func TestSuddenBacklog(t *testing.T) {
 			s := newShop(t, world, world.Start(t, rig.WithSheets(vendor), func(cfg *gateway.Config) {
 				cfg.Settings.Spool, cfg.Settings.Archive = "file://"+t.TempDir(), "file://"+t.TempDir()
 			}))
-			s.exec(makeComingDays)
 			s.run(`sources change stripe --settings {"biz_key":{"types":["payment_intent.succeeded"]}}`)
 			s.run("handlers change stripe --concurrency 200 --backoff-base 1h")
 			for name, flags := range handlers {

@@ -29,6 +29,12 @@ const (
 	events  = 3 * objects
 )
 
+// makeComingDays creates the 14 days of partitions that the leader wants, and one more in case midnight passes. The
+// leader would otherwise add a day every few seconds, and each new partition discards the cached plans.
+const makeComingDays = `
+SELECT make_partition(p, (now() AT TIME ZONE 'UTC')::date + day)
+FROM unnest('{inbox_message, outcome, attempt}'::text[]) AS p, generate_series(1, 15) AS day`
+
 // shop is an instance with the source and the handler of `inboxd connect stripe`.
 type shop struct {
 	*rig.Instance
@@ -41,6 +47,7 @@ type shop struct {
 
 func newShop(t *testing.T, world *rig.World, i *rig.Instance) *shop {
 	s := &shop{Instance: i, t: t, world: world}
+	s.exec(makeComingDays)
 	s.app = rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, body []byte) {
 		if s.rejects.Load() && bytes.Contains(body, []byte("backlog")) {
 			w.WriteHeader(http.StatusBadRequest)
