@@ -2,7 +2,7 @@
 
 // Package behavior runs one script against two versions of inboxd, and compares what programs see of them.
 //
-//	go test -tags behavior ./e2e/behavior -old 7a080c206f75
+//	go test -tags behavior ./e2e/behavior -old ebf4d088ea38
 package behavior
 
 import (
