@@ -64,6 +64,13 @@ func register(r *run) {
 		"worker --pull --source shop --timeout 10m",
 		"notices --to http://$HANDLERS/notices --source inboxd --type delivery.parked",
 	}
+	_, pay := r.create("source", `pay --provider none --keep-path --settings {"message_id":["{json:id}"],`+
+		`"ordering_key":"{json:order}","event_time":{"from":"{json:at}","unit":"s"}}`)
+	if pay.status == 0 {
+		handlers = append(handlers,
+			"till --to http://$HANDLERS/till --source pay --as-provider --check-answer",
+			"stock --to http://$HANDLERS/stock --source pay --ordering key --late hold")
+	}
 	for _, format := range []string{"discord", "pagerduty", "slack", "teams"} {
 		r.file(format, "http://$HANDLERS"+alertURLs[format])
 		handlers = append(handlers, format+" --source inboxd --type delivery.parked --format "+format+" --to-file "+format)
@@ -83,7 +90,11 @@ func operate(r *run) {
 	awaitAlerts(r)
 	inspect(r)
 	repair(r)
-	for _, name := range []string{"app", "refusing", "large", "slim"} {
+	if r.peek("/sources/pay").status == http.StatusOK {
+		sendPayments(r)
+		replayLate(r)
+	}
+	for _, name := range []string{"app", "refusing", "large", "slim", "till", "stock"} {
 		r.received(name, r.handlers.at(name))
 	}
 	r.received("kafka", r.brokers.fromKafka())
@@ -203,13 +214,15 @@ func inspect(r *run) {
 		"/messages?source=shop", "/messages?source=forms", "/messages?source=shop&type=charge.f*&limit=1",
 		"/messages/$MESSAGE", "/deliveries?handler=app&source=shop", "/deliveries/$PARKED", "/parked",
 		"/attempts?handler=refusing", "/outcomes?handler=large", "/lookup?key=evt_2", "/quarantine/$REFUSED", "/export",
-		"/session", "/listeners", "/jobs", "/erasures",
+		"/session", "/listeners", "/jobs", "/erasures", "/messages?source=shop&status=failed,parked",
+		"/deliveries?handler=refusing&status=manual_required",
 	} {
 		r.api("GET "+path, "")
 	}
 	for _, line := range []string{
 		"sources get shop", "handlers get app", "messages list --source shop", "messages get $MESSAGE", "parked list",
 		"deliveries get $PARKED", "handlers ping large", "handlers ping refusing", "handlers ping kafka",
+		"messages list --source shop --failed",
 	} {
 		r.cli(line + " --json")
 	}
@@ -251,6 +264,39 @@ func repair(r *run) {
 	r.api("DELETE /quarantine/$REFUSED", "")
 }
 
+// sendPayments sends events with further paths. The last one is late, so the handler stock parks it.
+func sendPayments(r *run) {
+	for _, payment := range []struct {
+		path string
+		at   int
+	}{
+		{"order:17", 1760000010},
+		{"Pedido%2018/caf%C3%A9", 1760000020},
+		{"a%2Fb", 1760000030}, // a segment can't contain a slash
+		{"P19", 1760000000},
+	} {
+		body := fmt.Sprintf(`{"id": "p%d", "order": 57, "at": %[1]d}`, payment.at)
+		r.http("webhook with the path "+payment.path, http.MethodPost, "http://$PUBLIC/in/pay/"+payment.path, body,
+			"Content-Type", "application/json")
+		awaitDeliveries(r)
+	}
+}
+
+// replayLate records which replays include the late event, and then sends it.
+func replayLate(r *run) {
+	r.variables["LATE"] = r.peek("/messages?source=pay&message_id=p1760000000").get("items.0.id")
+	r.api("POST /messages/$LATE/replay", `{"failed": true, "dry_run": true}`)
+	for _, filter := range []string{`"source": "pay"`, `"handler": "stock"`} {
+		r.api("POST /jobs", `{"action": "replay", "dry_run": true, "filter": {"status": "parked", `+filter+`}}`)
+	}
+	for _, flags := range []string{"--source pay", "--handler stock", "--last-error-class late"} {
+		r.cli("replay --failed --dry-run --json " + flags)
+	}
+
+	r.exit("replay --failed $LATE")
+	awaitDeliveries(r)
+}
+
 func configure(r *run) {
 	r.api("POST /sources", `{"name": "code", "provider": "github", "secrets": ["7d1f0c9b4e2a48d6b3f5"]}`)
 	r.api("PATCH /sources/code", `{"rate_limit": 10, "enabled": false}`)
@@ -272,6 +318,8 @@ func configure(r *run) {
 	for _, flags := range []string{"--dry-run", "", "--dry-run"} {
 		r.cli("apply team.yaml --owner finance --json " + flags)
 	}
+	r.file("quoted.yaml", `handlers: [{name: tax, url: "http://$HANDLERS/tax", sources: [shop], keep_answers: "true"}]`)
+	r.cli("apply quoted.yaml --owner finance --json --dry-run")
 	r.cli("handlers change tax --max-retry-count 3 --json")
 	r.exit("handlers delete tax")
 	r.exit("tokens revoke reader")
