@@ -161,6 +161,7 @@ linters:
           allow:
             - $gostd
             - github.com/inboxd/inboxd/inbox$
+            - github.com/inboxd/inboxd/internal/handlerkind$
             - github.com/inboxd/inboxd/internal/lib/instant$
             - github.com/inboxd/inboxd/internal/lib/tally$
 

@@ -151,6 +151,7 @@ type Result struct {
 	ResponseStatus int           // 0 if there was no response
 	ResponseBody   []byte        // the first KB of the response; of a success only with Handler.KeepAnswers
 	Duration       time.Duration // how long the attempt took
+	Ended          time.Time     // when it ended, estimated for the database's clock; zero if that is unknown
 	Error          string        // at most 1 KB of UTF-8, without secrets and payload
 	Uncounted      bool          // for VerdictRetry: don't use up a retry; the handler is at fault, not the message
 	Excused        bool          // for VerdictRetry: added slots may be the cause, so the delivery stays untried
@@ -198,6 +199,8 @@ type Recorded struct {
 
 	Next      *Claim // the next delivery of the lane, if it was claimed under the result's Next
 	NoneReady bool   // the result has left nothing to claim in its lane; false if that is unknown
+
+	Spacing time.Duration // unless 0, the lane's next delivery isn't due until this time has passed
 }
 
 // Backlog summarizes the deliveries that are waiting for one handler.

@@ -249,6 +249,7 @@ func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
 
 // finish passes a result to the recorder. It wakes the claim loop if the handler has capacity for more claims.
 func (p *Processor) finish(b *batch, r inbox.Result) {
+	r.Ended = b.now.Add(time.Since(b.claimedAt))
 	state := b.states[r.Handler]
 	if generation, ok := b.generations[r.Handler]; ok && state.breaker.finished(generation, &r) {
 		p.logBreaker(&state.breaker, b.snapshot.Handler(r.Handler).Name, &r)

@@ -67,7 +67,7 @@ func (l *slotQueue) full() (hasCapacity bool) {
 }
 
 // reserve takes capacity for one delivery that Express claims, and reports whether there was any. If older deliveries
-// are waiting in the database, half of the capacity is kept for them.
+// are waiting in the database, it succeeds only while more than half of the capacity is free.
 func (l *slotQueue) reserve() bool {
 	limit := l.limit.Load()
 	if l.moreReady.Load() {

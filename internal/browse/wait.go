@@ -21,8 +21,8 @@ type Wait struct {
 
 // waitFacts has zero for a time that has passed.
 type waitFacts struct {
-	Due               time.Time
-	Failed, IsDelayed bool
+	Due                         time.Time
+	Failed, IsDelayed, IsSpaced bool
 
 	Paused, BreakerOpen, Passes, Pull, HasRate bool // of the handler
 
@@ -33,7 +33,7 @@ type waitFacts struct {
 
 const readWaitFacts = `
 SELECT CASE WHEN due > now() AND isfinite(due) THEN due END, d.first_failed_at IS NOT NULL OR d.status = 'FAILED',
-       (d.not_before > now()) IS TRUE, h.paused,
+       (d.not_before > now()) IS TRUE, (due > now() AND due = ` + pg.SpacedUntil + `) IS TRUE, h.paused,
        EXISTS (SELECT FROM breaker WHERE handler_id = h.id AND seen_at > now() - ` + pg.BreakerSeen + `),
        h.pass_rejected, h.pull, h.rate_limit > 0 OR h.tenant_rate > 0,
        coalesce(head.id, 0), coalesce(head.status, ''),
@@ -56,7 +56,8 @@ func WhyWaiting(ctx context.Context, conn pg.Conn, id inbox.DeliveryID) (Wait, e
 	var f waitFacts
 	args := pgx.StrictNamedArgs{"id": id.Message, "handler": id.Handler}
 	err := conn.QueryRow(ctx, readWaitFacts, pg.Planned, args).Scan(pg.Nullable(&f.Due), &f.Failed, &f.IsDelayed,
-		&f.Paused, &f.BreakerOpen, &f.Passes, &f.Pull, &f.HasRate, &f.Head, &f.HeadStatus, pg.Nullable(&f.HeadDue))
+		&f.IsSpaced, &f.Paused, &f.BreakerOpen, &f.Passes, &f.Pull, &f.HasRate, &f.Head, &f.HeadStatus,
+		pg.Nullable(&f.HeadDue))
 	if errors.Is(err, pgx.ErrNoRows) {
 		return Wait{}, nil
 	} else if err != nil {
@@ -79,6 +80,9 @@ func (f *waitFacts) explain() Wait {
 // ownWait explains the wait as if the handler were working.
 func (f *waitFacts) ownWait() Wait {
 	switch {
+	case f.IsSpaced && f.Head == 0:
+		return Wait{Reason: "Its ordering key has fallen behind, so it waits for the spacing after the previous message. " +
+			"The handler may still be working on that one.", Until: f.Due}
 	case f.Failed && !f.Due.IsZero() && (f.Head == 0 || f.HeadStatus != inbox.ManualRequired && f.Due.After(f.HeadDue)):
 		return Wait{Reason: "It has failed, and waits for its retry.", Until: f.Due}
 	case f.Head != 0:

@@ -35,7 +35,7 @@ const waitingInLane = `handler_id = l.handler_id AND source_id = l.source_id AND
 // the dead index entries of earlier deliveries. A delivery that has failed before resumes its backoff.
 const AdvanceSQL = `
 WITH free AS MATERIALIZED (
-    SELECT l.handler_id, l.source_id, l.ordering_key, w.id
+    SELECT l.handler_id, l.source_id, l.ordering_key, l.spaced_until, w.id
     FROM (` + givenLanes + `) AS g
     CROSS JOIN LATERAL (
         SELECT * FROM lane
@@ -50,8 +50,8 @@ WITH free AS MATERIALIZED (
     SET status = CASE WHEN ` + mustPark + ` THEN 'MANUAL_REQUIRED'
                       WHEN d.resume_at IS NULL THEN 'PENDING' ELSE 'FAILED' END,
         next_retry_time = CASE WHEN ` + mustPark + ` THEN 'infinity'
-                               WHEN d.claim_seq = 0 THEN greatest(now(), d.not_before)
-                               ELSE greatest(now(), d.resume_at) END,
+                               WHEN d.claim_seq = 0 THEN greatest(now(), f.spaced_until, d.not_before)
+                               ELSE greatest(now(), f.spaced_until, d.resume_at) END,
         resume_at = NULL,
         claim_seq = CASE WHEN ` + mustPark + ` THEN nextval('claim_fence') ELSE d.claim_seq END
     FROM free AS f WHERE d.id = ANY (ARRAY [f.id]) AND d.handler_id = f.handler_id

@@ -41,7 +41,8 @@ SELECT EXISTS (SELECT FROM outcome WHERE finished_at > now() + ` + pg.ClockSlack
     OR EXISTS (SELECT FROM attempt WHERE finished_at > now() + ` + pg.ClockSlack + `)`
 
 	// ResetFuturePending makes PENDING deliveries with a future time due now, unless they wait for their delay or for
-	// an older state.
+	// an older state. It also ends a spacing that is longer than any can be, even before a FAILED delivery. If the lane
+	// is locked, its next head gets the wrong time too, and a later call ends that.
 	//
 	// The index doesn't separate them from FAILED deliveries, and a handler that is down has many of those in the
 	// future. So it reads only a few rows per handler. resetAllFuturePending reads more, and runs only if the clock was
@@ -50,22 +51,36 @@ SELECT EXISTS (SELECT FROM outcome WHERE finished_at > now() + ` + pg.ClockSlack
 	resetAllFuturePending = pendingAhead + `10000` + makeDue
 
 	pendingAhead = `
-WITH ahead AS (
-    SELECT d.id, d.handler_id
+WITH ahead AS MATERIALIZED (
+    SELECT d.*
     FROM handler AS h
     CROSS JOIN LATERAL (
-        SELECT id, handler_id, status, received_at, not_before, next_retry_time, state_key FROM delivery
+        SELECT id, handler_id, status, received_at, not_before, next_retry_time, state_key, source_id, ordering_key
+        FROM delivery
         WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED') AND next_retry_time > now() + ` + pg.ClockSlack + `
         ORDER BY next_retry_time DESC, id DESC LIMIT `
 	makeDue = `
     ) AS d
-    WHERE d.status = 'PENDING'
-      AND (d.next_retry_time <= d.not_before AND d.received_at <= now() + ` + pg.ClockSlack + `) IS NOT TRUE
-      AND (d.state_key IS NULL OR d.next_retry_time > now() + ` + stateWaitSQL + ` + ` + pg.ClockSlack + `)
+    WHERE CASE WHEN d.ordering_key IS NOT NULL AND d.next_retry_time = ` + pg.SpacedUntil + `
+          THEN d.next_retry_time > ` + latestSpacing + `
+          ELSE d.status = 'PENDING'
+           AND (d.next_retry_time <= d.not_before AND d.received_at <= now() + ` + pg.ClockSlack + `) IS NOT TRUE
+           AND (d.state_key IS NULL OR d.next_retry_time > now() + ` + stateWaitSQL + ` + ` + pg.ClockSlack + `) END
+), unspaced AS (
+    UPDATE lane SET spaced_until = NULL
+    WHERE ctid = ANY (ARRAY (
+        SELECT l.ctid FROM ahead AS a CROSS JOIN LATERAL (
+            SELECT ctid FROM lane
+            WHERE (handler_id, source_id, ordering_key) = (a.handler_id, a.source_id, a.ordering_key)
+              AND spaced_until > ` + latestSpacing + `
+            LIMIT 1 FOR UPDATE SKIP LOCKED
+        ) AS l))
 )
 UPDATE delivery AS d SET next_retry_time = now()
 FROM ahead AS a WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])
-  AND d.status || '' = 'PENDING'`
+  AND d.status || '' = a.status`
+
+	latestSpacing = `now() + ` + maxSpacingSQL + ` + ` + pg.ClockSlack
 
 	// resetFutureFailed restarts the backoff of deliveries whose failure was recorded with a future time. It finds them
 	// in the table attempt, which is never updated, so it skips the failures up to @reset_until.

@@ -70,7 +70,7 @@ func (m *model) settle(objects ...modelObject) {
 			if due < d.due && d.isFresh() {
 				m.seen["supersede, earlier"]++
 			}
-			d.due = due
+			d.due = m.afterSpacing(d, due)
 		}
 	}
 }

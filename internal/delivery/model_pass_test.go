@@ -102,6 +102,8 @@ func (r *modelRun) followRules(t *rapid.T) {
 func (r *modelRun) follow(t *rapid.T, d *modelDelivery, c modelChoice) {
 	wasDue := !d.is(inbox.Waiting) && d.due <= r.now
 	switch {
+	case c.Due && r.spaced[d.lane()]:
+		failModel(t, "%s is due during its lane's spacing", d)
 	case c.Due && !d.hasFailed && d.notBefore > r.now, c.Early && c.Status != inbox.Waiting && !d.hasFailed:
 		failModel(t, "%s is sent early, although it hasn't failed", d)
 	case c.Due && !wasDue && d.is(inbox.Failed) && !c.Early:

@@ -64,6 +64,14 @@ func TestModel(t *testing.T) {
 		}, "finish", "fail", "park", "release", "reclaim", "retry", "advance", "replay", "supersede", "wake",
 			"choose head", "end probe", "pass", "step back, PENDING", "step back, FAILED")
 	})
+	t.Run("with spacing", func(t *testing.T) {
+		t.Parallel()
+		checkModel(t, []modelHandler{
+			{name: "skipping", ordered: true, passes: true, behind: true},
+			{name: "blocking", ordered: true, blocks: true, passes: true, behind: true},
+			{name: "latest", ordered: true, latestOnly: true, passes: true, behind: true},
+		}, "space", "retry", "replay", "supersede", "wake", "choose head", "pass", "step back, PENDING")
+	})
 }
 
 // checkModel runs the sequences with three handlers, and requires the given transitions among them.
@@ -91,6 +99,7 @@ FOR EACH ROW WHEN (NEW.message_id = 'crash') EXECUTE FUNCTION crash()`)
 
 	rapid.Check(t, func(t *rapid.T) {
 		r := &modelRun{db: db, snapshots: snapshots, model: model{owners: map[string]*modelMessage{}, seen: seen}}
+		r.spaced = make(map[modelLane]bool)
 		for _, h := range handlers {
 			r.handlers = append(r.handlers, &h)
 		}
@@ -168,7 +177,8 @@ FROM delivery_status AS s JOIN inbox_key AS k USING (id)
 LEFT JOIN handler AS h ON h.id = s.handler_id
 LEFT JOIN attempts AS a ON (a.id, a.handler_id) = (s.id, s.handler_id)
 UNION ALL
-SELECT format('lane %s of %s', l.ordering_key, h.name) FROM lane AS l JOIN handler AS h ON h.id = l.handler_id`
+SELECT format('lane %s of %s spaced=%s', l.ordering_key, h.name, (l.spaced_until IS NOT NULL)::text)
+FROM lane AS l JOIN handler AS h ON h.id = l.handler_id`
 
 func (r *modelRun) describe(d *modelDelivery) string {
 	return fmt.Sprintf("%s due=%t retries=%d replay=%d fence=%d attempts=%d stale=%d", d.status,
@@ -188,7 +198,7 @@ func (r *modelRun) endStep(t *rapid.T) {
 	}
 	for _, d := range r.deliveries {
 		if want = append(want, d.String()+" "+r.describe(d)); d.holdsLane() {
-			want = append(want, "lane "+d.message.orderKey+" of "+d.handler.name)
+			want = append(want, fmt.Sprintf("lane %s of %s spaced=%t", d.message.orderKey, d.handler.name, r.spaced[d.lane()]))
 		}
 	}
 	rows, _ := r.db.Pool.Query(t.Context(), readModelState)
@@ -231,6 +241,10 @@ func (r *modelRun) drain(t *rapid.T) {
 	}
 	for r.succeed(t) {
 		r.endStep(t)
+		if len(r.spaced) > 0 {
+			r.wait(t)
+			r.endStep(t)
+		}
 	}
 	if stuck := r.filter(func(d *modelDelivery) bool { return !d.status.Finished() }); len(stuck) > 0 {
 		failModel(t, "these deliveries can't finish: %v", stuck)

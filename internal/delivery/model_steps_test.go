@@ -79,6 +79,10 @@ func (r *modelRun) step(t *rapid.T) {
 		succeed := func(t *rapid.T) { r.succeed(t) } // single results would rarely reach "repeat newest"
 		steps = append(steps, step{r.crash, true}, step{succeed, true}, step{r.receive, true})
 	}
+	if r.handlers[0].behind {
+		succeed := func(t *rapid.T) { r.succeed(t) } // single results would rarely have a delivery behind them
+		steps = append(steps, step{succeed, true}, step{r.receive, true})
+	}
 	if r.handlers[0].passes {
 		waits := has(func(d *modelDelivery) bool { return d.is(inbox.Waiting) })
 		steps = slices.Insert(steps, 1, step{r.reject, waits && r.rejects < 2})
@@ -260,7 +264,7 @@ func (r *modelRun) report(t *rapid.T) {
 		}
 		kind = c.kind()
 		if claims = append(claims, c); c.result == nil {
-			c.result = drawResult(t, c.Claim)
+			c.result = drawResult(t, c)
 		}
 		r.log("report %s (%s claim, result %d of its batch): %s", c, kind, len(claims), c.result.Error)
 	}
@@ -275,19 +279,20 @@ func (r *modelRun) succeed(t *rapid.T) bool {
 		return false
 	}
 	for _, c := range claims {
-		c.result = new(storetest.Done(c.Claim))
+		c.result = new(c.done())
 	}
 	r.log("report all as done")
 	r.record(t, claims)
 	return true
 }
 
-func drawResult(t *rapid.T, c inbox.Claim) *inbox.Result {
+func drawResult(t *rapid.T, held *heldClaim) *inbox.Result {
+	c := held.Claim
 	result := storetest.Failed(c)
 	name := drawFrom(t, "result", "done", "permanent", "retry now", "retry later", "free attempt", "release")
 	switch result.Delay = 0; name {
 	case "done":
-		result = storetest.Done(c)
+		result = held.done()
 	case "permanent":
 		result = storetest.Permanent(c)
 	case "retry later":
@@ -326,6 +331,7 @@ func (r *modelRun) record(t *rapid.T, claims []*heldClaim) {
 		}
 	}
 	r.settleClaims(ended)
+	r.followSpacings(t)
 	r.followRules(t)
 }
 
@@ -340,6 +346,9 @@ func (r *modelRun) expire(t *rapid.T) {
 	if d.claim.expired = true; drawRarely(t, "the leader is late") {
 		return
 	}
+	if len(r.spaced) > 0 { // the leader would take a prolonged spacing for a wrong clock
+		r.wait(t)
+	}
 	r.log("reclaim")
 	// A new DB remembers no earlier scan, so it looks at all leases, however long ago they expired.
 	leader := r.db.Share(8, postgres.WithSnapshots(r.snapshots))
@@ -350,11 +359,12 @@ func (r *modelRun) expire(t *rapid.T) {
 	}
 }
 
-// wait lets all backoffs and delays end.
+// wait lets all backoffs, delays and spacings end.
 func (r *modelRun) wait(t *rapid.T) {
 	r.log("wait for the backoffs and delays")
 	_, err := r.db.Pool.Exec(t.Context(), `
 UPDATE delivery SET next_retry_time = now() WHERE status IN ('PENDING', 'FAILED') AND next_retry_time > now();
+UPDATE lane SET spaced_until = NULL WHERE spaced_until IS NOT NULL;
 UPDATE delivery SET resume_at = now() WHERE resume_at > now();
 UPDATE delivery SET not_before = now() WHERE not_before > now()`)
 	r.must(t, err)

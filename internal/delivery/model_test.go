@@ -18,7 +18,8 @@ type model struct {
 	messages   []*modelMessage
 	deliveries []*modelDelivery
 	owners     map[string]*modelMessage // by type and business key
-	seen       map[string]int           // how often each transition has happened
+	spaced     map[modelLane]bool
+	seen       map[string]int // how often each transition has happened
 }
 
 // modelHandler subscribes to the message type "all", and to the type that is its name.
@@ -27,6 +28,7 @@ type modelHandler struct {
 	name                        string
 	ordered, blocks, paused     bool // blocks: a parked delivery blocks its lane
 	delayed, latestOnly, passes bool
+	behind                      bool // its messages have waited for long, so that their lanes are spaced
 }
 
 type modelMessage struct {
@@ -160,7 +162,8 @@ func (d *modelDelivery) holdsLane() bool {
 // advanceLanes is the transition "advance", which ends every step.
 func (m *model) advanceLanes() {
 	for _, d := range m.deliveries {
-		if d.inLane() && d.is(inbox.Pending) && d.due > m.now { // a delay doesn't hold back an earlier message
+		if d.inLane() && d.is(inbox.Pending) && d.due > m.now && !m.spaced[d.lane()] {
+			// A delay doesn't hold back an earlier message.
 			d.status = inbox.Waiting
 		}
 		untriedAhead := func(o *modelDelivery) bool { return byNumber(o, d) < 0 && !o.hasFailed }
@@ -179,8 +182,10 @@ func (m *model) advanceLanes() {
 			if d.early {
 				d.status, d.due, d.early = inbox.Failed, max(m.now, d.resume), false
 			}
+			d.due = m.afterSpacing(d, d.due)
 		}
 	}
+	m.forgetEndedLanes()
 }
 
 // claimable is the guard of the transitions "claim on insert" and "claim".
@@ -223,6 +228,7 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 	case inbox.VerdictDone:
 		m.seen["finish"]++
 		m.pass(d)
+		m.space(d)
 		d.status, d.succeeded, d.accepted = inbox.Done, true, true
 	case inbox.VerdictRelease:
 		m.seen["release"]++
@@ -274,6 +280,7 @@ func (m *model) reclaim() int {
 }
 
 func (m *model) endWaits() {
+	clear(m.spaced)
 	for _, d := range m.deliveries {
 		d.due, d.notBefore, d.resume = min(d.due, m.now), min(d.notBefore, m.now), min(d.resume, m.now)
 	}

@@ -61,7 +61,8 @@ const (
 // readTroubledLanes reads what the rules need of locked lanes. It locks each head, because a claim doesn't lock the
 // lane.
 const readTroubledLanes = `
-SELECT g.no, coalesce(l.head, 0), coalesce(l.passed_by, 0), coalesce(l.untried, 0), d.scanned, ` + rowColumns + `
+SELECT g.no, coalesce(l.head, 0), coalesce(l.passed_by, 0), coalesce(l.untried, 0), l.spaced_until,
+       d.scanned, ` + rowColumns + `
 FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[]),
             (SELECT @ended::bigint[])) WITH ORDINALITY AS g (handler_id, source_id, ordering_key, ended, no)
 CROSS JOIN LATERAL (
@@ -91,6 +92,7 @@ type storedLane struct {
 	ended         *endedAttempt // nil in a review
 	head, untried int64
 	passedBy      int64
+	spacedUntil   time.Time
 	rows          []*ruleRow // sorted by number
 	found         int        // the number of rows from firstUntried
 	scannedTo     int64      // the last of them
@@ -133,10 +135,13 @@ func (f *ruleFacts) scanLanes(rows pgx.Rows) error {
 	var (
 		no, scanned             int
 		head, passedBy, untried int64
+		spacedUntil             time.Time
 		r                       ruleRow
 	)
-	_, err := pgx.ForEachRow(rows, append([]any{&no, &head, &passedBy, &untried, &scanned}, r.fields()...), func() error {
+	fields := append([]any{&no, &head, &passedBy, &untried, pg.Nullable(&spacedUntil), &scanned}, r.fields()...)
+	_, err := pgx.ForEachRow(rows, fields, func() error {
 		l := f.lanes[no-1]
+		l.spacedUntil = spacedUntil
 		l.head, l.passedBy, l.untried, l.rows = head, passedBy, untried, append(l.rows, new(r.complete()))
 		if scanned > 0 {
 			l.found++
@@ -189,7 +194,7 @@ func (l *storedLane) row(id int64) *ruleRow {
 // rules returns the lane as the rules see it.
 func (l *storedLane) rules() *retries.Lane {
 	deliveries := pg.Column(l.rows, func(r **ruleRow) retries.Delivery { return (*r).Delivery })
-	return &retries.Lane{PassedBy: l.passedBy, Deliveries: deliveries}
+	return &retries.Lane{PassedBy: l.passedBy, SpacedUntil: l.spacedUntil, Deliveries: deliveries}
 }
 
 // firstBlocking returns a number below which all deliveries have failed and may be passed. complete is false if the

@@ -20,12 +20,12 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @woke
 WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 
 	// moveDeliveries and planLanes store the head that the rules have chosen. A probe goes to the front of its
-	// handler's queue, because it would expire behind a backlog.
+	// handler's queue, because it would expire behind a backlog. One that waits for the spacing keeps its time.
 	moveDeliveries = `
 UPDATE delivery AS d
 SET status = g.status, resume_at = g.resume_at, probe_until = g.probe_until, probes_left = NULL,
     claim_seq = CASE WHEN g.status = 'MANUAL_REQUIRED' THEN nextval('claim_fence') ELSE d.claim_seq END,
-    next_retry_time = CASE WHEN g.probe_until IS NULL THEN coalesce(g.at, 'infinity')
+    next_retry_time = CASE WHEN g.probe_until IS NULL OR g.at > now() THEN coalesce(g.at, 'infinity')
                            ELSE least(g.at, (
         SELECT min(next_retry_time) FROM delivery WHERE handler_id = g.handler_id AND status IN ('PENDING', 'FAILED')
     )) END

@@ -28,7 +28,7 @@ func (s *Store) Record(ctx context.Context, owner string, results []inbox.Result
 		rec.attempts.wakeOthers(ctx, s.Pool)
 		for _, r := range rec.results {
 			status := rec.statuses[r.DeliveryID]
-			effect := inbox.Recorded{Status: status, Stale: status == ""}
+			effect := inbox.Recorded{Status: status, Stale: status == "", Spacing: rec.spacings[r.DeliveryID].left}
 			rec.steps.report(&r, &effect)
 			effects = append(effects, effect)
 		}

@@ -76,7 +76,8 @@ FROM superseded`
 	rescheduleStates = `
 UPDATE delivery AS d
 SET not_before = g.not_before,
-    next_retry_time = CASE WHEN d.status = 'PENDING' THEN coalesce(g.due, greatest(now(), g.not_before))
+    next_retry_time = CASE WHEN d.status = 'PENDING'
+                           THEN greatest(coalesce(g.due, greatest(now(), g.not_before)), ` + pg.SpacedUntil + `)
                            ELSE d.next_retry_time END
 FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @not_before::timestamptz[]),
             (SELECT @dues::timestamptz[])) AS g (id, handler_id, not_before, due)

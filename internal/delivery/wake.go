@@ -14,8 +14,8 @@ import (
 	"github.com/inboxd/inboxd/internal/retries"
 )
 
-// wakeDeliveries makes failed deliveries due now. With pass_rejected, the attempt is an early one. A delivery
-// that waits in its lane is only marked, and the lane is reviewed.
+// wakeDeliveries makes failed deliveries due now, or after their lane's spacing. With pass_rejected, the attempt is an
+// early one. A delivery that waits in its lane is only marked, and the lane is reviewed.
 const wakeDeliveries = `
 WITH chosen AS MATERIALIZED (
     SELECT d.* FROM unnest((SELECT @ids::bigint[]), (SELECT @seqs::bigint[])) AS g (id, claim_seq)
@@ -31,7 +31,8 @@ WITH chosen AS MATERIALIZED (
     WHERE c.status = 'WAITING'
 ), marked AS (` + markLanes + `
 ), locked AS MATERIALIZED (
-    SELECT d.id, d.handler_id, (SELECT pass_rejected FROM handler WHERE id = @handler) AS early
+    SELECT d.id, d.handler_id, (SELECT pass_rejected FROM handler WHERE id = @handler) AS early,
+           greatest(now(), ` + pg.SpacedUntil + `) AS due
     FROM (SELECT id, status FROM chosen WHERE status = 'FAILED' UNION SELECT id, 'WAITING' FROM lanes) AS w
     CROSS JOIN LATERAL (
         SELECT * FROM delivery WHERE id = w.id AND handler_id = @handler AND status || '' = w.status
@@ -41,9 +42,9 @@ WITH chosen AS MATERIALIZED (
 )
 UPDATE delivery AS d
 SET woken = nullif(w.early, false),
-    resume_at = CASE WHEN w.early AND d.status = 'FAILED' AND d.next_retry_time > now()
+    resume_at = CASE WHEN w.early AND d.status = 'FAILED' AND d.next_retry_time > w.due
                      THEN coalesce(d.resume_at, d.next_retry_time) ELSE d.resume_at END,
-    next_retry_time = CASE WHEN d.status = 'FAILED' THEN least(d.next_retry_time, now()) ELSE d.next_retry_time END
+    next_retry_time = CASE WHEN d.status = 'FAILED' THEN least(d.next_retry_time, w.due) ELSE d.next_retry_time END
 FROM locked AS w WHERE d.id = ANY (ARRAY [w.id]) AND d.handler_id = w.handler_id`
 
 // markLanes asks for a review of the locked lanes in the CTE lanes.

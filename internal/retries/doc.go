@@ -33,6 +33,16 @@
 //	later The app is fixed, and accepts a retry or a sample of message 1.       early.go, handler.go
 //	      That wakes the handler's other failed deliveries.
 //
+// # A key that has fallen behind
+//
+// After an acceptance, a lane with a backlog waits for its [Spacing], so that an app which answers first has time for
+// its work. Here three messages arrive at 0:00, 0:03 and 1:00, while the app is down until 5:00:
+//
+//	time    what happens
+//	5:00.0  Message 1 is accepted. The app would have had 3 s until message 2, so the lane waits for 1.5 s.
+//	5:01.5  Message 2 is accepted. The app would have had 57 s, so the lane waits for the maximum of 2 s.
+//	5:03.5  Message 3 is accepted. The lane is empty, so a new message would be sent immediately.
+//
 // # The number of slots
 //
 // A slot is room for one request in flight. Each instance computes a handler's slots in three steps, in

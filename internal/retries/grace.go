@@ -47,11 +47,12 @@ func (l *Lane) graceEnds(h *Handler, d *Delivery) time.Time {
 	if l.wasPassed(d) {
 		return time.Time{}
 	}
-	grace := Grace
+	grace := Grace + l.spacedSince(l.firstFailed())
 	if d.Failure.IsAnswer() {
 		grace = h.PassAfter
 	}
-	return instant.Latest(l.firstFailed().Add(grace), h.RecoveredAt.Add(Grace))
+	afterRecovery := h.RecoveredAt.Add(Grace + l.spacedSince(h.RecoveredAt))
+	return instant.Latest(l.firstFailed().Add(grace), afterRecovery)
 }
 
 // stillFailsAfterRecovery reports whether d holds up its lane, and has failed both before and since the handler's

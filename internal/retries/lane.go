@@ -30,6 +30,8 @@ type Lane struct {
 	// the next failed one after that.
 	Deliveries []Delivery
 	PassedBy   int64 // the highest number that was accepted out of order; 0 if none was
+
+	SpacedUntil time.Time // the lane sends nothing before this time; see Spacing
 }
 
 // wasPassed reports whether a later delivery has been accepted before d. It is false for a replay, because a replay has
@@ -56,7 +58,11 @@ func (p *Plan) reviewBy(t time.Time) { p.ReviewAt = instant.Earliest(cmp.Or(p.Re
 // By default, the oldest delivery is sent when it is due. A later candidate can change that in two ways. If it needs a
 // check of the oldest, the oldest is sent earlier. If the oldest pauses and can be skipped, the series begins behind
 // it.
+//
+// During its spacing, the lane makes the plan that it would make at the end of that. So the spacing holds up all its
+// deliveries alike, and gives none a chance to pass.
 func (l *Lane) Plan(h *Handler, now time.Time) Plan {
+	now = instant.Latest(now, l.SpacedUntil)
 	candidates := l.candidates(h, 0, now)
 	oldest, later := candidates[0], candidates[1:]
 	if last := candidates[len(candidates)-1]; !last.HasFailed() && last.isDue(now) {

@@ -1,0 +1,108 @@
+package delivery
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/instant"
+	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/retries"
+)
+
+// After an acceptance, a lane that has fallen behind sends nothing until lane.spaced_until; see retries.Spacing. The
+// time belongs to the lane, so it also holds if the head is replaced. A statement that makes a head due respects it.
+
+const (
+	// readSuccessors has a row for each current claim that has a delivery waiting behind it. It needs no lock: a message
+	// that arrives afterwards is treated as if it had found the lane empty.
+	readSuccessors = `
+SELECT now(), g.no, w.first_received_at, w.waiting - 1
+FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]))
+     WITH ORDINALITY AS g (id, handler_id, token, no)
+CROSS JOIN LATERAL (SELECT * FROM delivery WHERE id = g.id AND handler_id = g.handler_id LIMIT 1) AS d
+CROSS JOIN LATERAL (
+    SELECT (array_agg(received_at))[1] AS first_received_at, count(*) AS waiting
+    FROM (SELECT received_at FROM delivery WHERE ` + waitingBehind + ` LIMIT (SELECT @limit::integer)) AS behind
+) AS w
+WHERE d.claim_token = g.token AND w.waiting > 0`
+
+	// waitingBehind is like waitingInLane, for the deliveries behind a delivery d.
+	waitingBehind = `handler_id = d.handler_id AND source_id = d.source_id AND status = 'WAITING'
+          AND (ordering_key, id) > (d.ordering_key, d.id) AND ordering_key <= d.ordering_key
+        ORDER BY ordering_key, id`
+
+	// spaceLanes must precede AdvanceSQL, in locked lanes. It is an upsert only so that PostgreSQL finds the rows by
+	// their primary key.
+	spaceLanes = `
+INSERT INTO lane (handler_id, source_id, ordering_key, spaced_until)
+SELECT handler_id, source_id, ordering_key, max(spaced_until)
+FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[]),
+            (SELECT @until::timestamptz[])) AS g (handler_id, source_id, ordering_key, spaced_until)
+GROUP BY handler_id, source_id, ordering_key
+ON CONFLICT (handler_id, source_id, ordering_key) DO UPDATE SET spaced_until = excluded.spaced_until`
+
+	// maxSpacingSQL is retries.MaxSpacing.
+	maxSpacingSQL = `interval '2 s'`
+)
+
+// laneSpacing is a lane's wait after an acceptance.
+type laneSpacing struct {
+	lane  inbox.Lane
+	until time.Time
+	left  time.Duration // at the time of the decision
+}
+
+// spacings has the waits that follow from a batch of results, by the accepted delivery.
+type spacings map[inbox.DeliveryID]laneSpacing
+
+func (s *Store) mayBeSpaced(r inbox.Result) bool {
+	return retries.MayBeSpaced(s.Snapshot().Handler(r.Handler), &r)
+}
+
+// decideSpacings must run before the results are written. Without a backlog, it runs no statement.
+func (s *Store) decideSpacings(ctx context.Context, conn pg.Conn, results []inbox.Result) (spacings, error) {
+	accepted := filter(results, s.mayBeSpaced)
+	if len(accepted) == 0 {
+		return nil, nil
+	}
+
+	var (
+		now  time.Time
+		no   int
+		next retries.Successor
+	)
+	decided := make(spacings)
+	decide := func() error {
+		r := &accepted[no-1]
+		answeredAt := instant.Earliest(r.Ended, now) // the processor's estimate may be late
+		until := answeredAt.Add(retries.Spacing(s.Snapshot().Handler(r.Handler), r, next))
+		if until.After(now) {
+			decided[r.DeliveryID] = laneSpacing{lane: r.Lane(), until: until, left: until.Sub(now)}
+		}
+		return nil
+	}
+
+	args := claimArgs(accepted)
+	args["limit"] = retries.MaxSpacedBehind + 2 // the successor, and one more than may wait behind it
+	rows, _ := pg.QueryKept(ctx, conn, readSuccessors, args)
+	_, err := pgx.ForEachRow(rows, []any{&now, &no, &next.ReceivedAt, &next.Behind}, decide)
+	return decided, err
+}
+
+// args returns the arguments of spaceLanes.
+func (all spacings) args() pgx.StrictNamedArgs {
+	var (
+		lanes []inbox.Lane
+		until []time.Time
+	)
+	for _, spacing := range all {
+		lanes = append(lanes, spacing.lane)
+		until = append(until, spacing.until)
+	}
+	args := pg.LaneArgs(lanes)
+	args["until"] = until
+	return args
+}
