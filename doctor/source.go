@@ -7,6 +7,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/optional"
 )
 
 // sourceVitals contains the measurements of one source.
@@ -91,6 +92,10 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 
 func (j *Judge) sourceFacts(s *inbox.Source, m *sourceVitals) health.SourceFacts {
 	facts := health.SourceFacts{SourceStats: m.traffic, Led: j.Vitals.Led, Leftovers: m.held.Count.N}
+	if advisor, ok := j.Secrets.(optional.UnsignedAdvisor); ok && m.traffic.Answers.Unsigned.Total > 0 {
+		facts.AlsoUnsigned = advisor.AlsoUnsigned(s)
+	}
+
 	var unrouted int64
 	for _, u := range m.unrouted {
 		if !s.IgnoresUnrouted(u.Type) {

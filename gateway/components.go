@@ -212,6 +212,7 @@ type leaderPools struct {
 	watchedDB
 	leader.LeaseStore
 	optional.RefusalAdvisor
+	optional.UnsignedAdvisor
 	partitions *postgres.DB
 }
 
@@ -226,7 +227,8 @@ func (g *Gateway) openLeader(context.Context) error {
 	}
 	settings, log := &g.cfg.Settings, g.cfg.Log
 	watched := watchedDB{g.leaderDB, g.reporter}
-	pools := leaderPools{watched, g.db, advisor{g.checker(), g}, g.adminDB}
+	sheets := advisor{g.checker(), g}
+	pools := leaderPools{watched, g.db, sheets, sheets, g.adminDB}
 	if settings.Connections <= 2*settings.Flushers { // messages may need all of these connections
 		pools.LeaseStore = g.leaderDB
 	}

@@ -152,6 +152,11 @@ func (a advisor) RefusalAdvice(source *inbox.Source, reason string) (advice stri
 	return connect.RefusalAdvice(a.catalog, source, reason)
 }
 
+// AlsoUnsigned reports whether the source's provider sends unsigned requests beside its webhooks.
+func (a advisor) AlsoUnsigned(source *inbox.Source) bool {
+	return a.catalog.Setup(source).AlsoUnsigned
+}
+
 // SeparatingKey returns the tenant key that would end the shared order of a source's tenants, or "".
 func (a advisor) SeparatingKey(source *inbox.Source) string {
 	return tenants.SeparatingKey(a.catalog, source)

@@ -47,4 +47,6 @@ var (
 	_ optional.SlotWatcher       = watchedDB{}
 	_ optional.SoleConsumerStore = (*postgres.DB)(nil)
 	_ optional.TenantAdvisor     = advisor{}
+	_ optional.UnsignedAdvisor   = advisor{}
+	_ optional.UnsignedAdvisor   = leaderPools{}
 )

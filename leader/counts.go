@@ -70,10 +70,20 @@ func (l *Leader) countSources(sources []inbox.SourceStats) {
 		ratio := s.RefusedRatio()
 		many := ratio >= l.cfg.RefusedRatio && s.Refused >= leastRefused // including forged requests
 		l.metrics.refusedRatio.WithLabelValues(s.Source).Set(ratio)
-		l.metrics.refusing.WithLabelValues(s.Source).Set(meter.OneIf(many || health.Refusing(s)))
+		l.metrics.refusing.WithLabelValues(s.Source).Set(meter.OneIf(many || l.isRefusing(s)))
 		l.metrics.quiet.WithLabelValues(s.Source).Set(s.Quiet.Seconds())
 		l.metrics.silent.WithLabelValues(s.Source).Set(meter.OneIf(s.Silent()))
 	}
+}
+
+// isRefusing reports whether a source is failing because it refuses requests.
+func (l *Leader) isRefusing(s *inbox.SourceStats) bool {
+	advisor, ok := l.cfg.Store.(optional.UnsignedAdvisor)
+	if !ok || s.Answers.Unsigned.Total == 0 {
+		return health.Refusing(s, false)
+	}
+	source := l.cfg.Snapshots.Current().SourceByID(s.SourceID)
+	return health.Refusing(s, source != nil && advisor.AlsoUnsigned(source))
 }
 
 // notifySilent sends one notice for each period of silence. The notice's id contains the time of the last accepted
@@ -105,7 +115,7 @@ func (l *Leader) notifySilent(ctx context.Context, s *inbox.SourceStats) error {
 // notifyRefusing sends a notice if a new or changed source refuses its first requests, for example because its secret
 // was pasted incorrectly. Later refusals are announced as changes of health.
 func (l *Leader) notifyRefusing(ctx context.Context, s *inbox.SourceStats) error {
-	if s.Refusal == nil || !s.New() || !health.Refusing(s) || l.refused[s.SourceID].Equal(s.Changed) {
+	if s.Refusal == nil || !s.New() || !l.isRefusing(s) || l.refused[s.SourceID].Equal(s.Changed) {
 		return nil
 	}
 	advice := inbox.Advice(s.Refusal.For)

@@ -45,6 +45,8 @@ type sheet struct {
 	facts    Facts
 	events   *eventsSpec // nil if the provider has no list of past events
 	variants map[string]spec
+
+	alsoUnsigned *bool // whether the vendor also sends unsigned requests; nil if the sheet doesn't say
 }
 
 // openToAll are the keys that every source may set, because only the source's owner knows their values.
@@ -219,6 +221,10 @@ func parseSheet(file string, text []byte) (*sheet, error) {
 	members["settings"] = r.texts(&s.settings)
 	members["facts"] = func(n node) { r.object(n, s.facts.members(r)) }
 	members["events"] = func(n node) { s.events = readEvents(r, n) }
+	members["also_unsigned"] = func(n node) {
+		s.alsoUnsigned = new(bool)
+		r.flag(s.alsoUnsigned)(n)
+	}
 	members["variants"] = func(n node) { variants = n }
 	r.object(root, members)
 	if _, misnamed := misnamedSheet(file); misnamed {

@@ -127,6 +127,8 @@
 //	warnings          texts on how messages can be forged or missed, and how to prevent it. Sources show them
 //	path_token        true if inboxd connect should give sources a secret URL. The default is true if a warning has the
 //	                  words "path token". A source with an unsigned body, id, type or key gets one even with false
+//	also_unsigned     true if the vendor also sends unsigned requests, so that a few of them don't make a source fail.
+//	                  It applies to all variants. The default is that of the built-in sheet of the same name, or false
 //	decisions         about: the requests whose answer the vendor acts on, so that inboxd can't answer for the app.
 //	                  connect and doctor warn of them. With types (globs), doctor does so only after one has arrived
 //	advice            what an unchanged app may need, with the command for it. connect prints these texts, with the

@@ -63,6 +63,7 @@ func (c *Catalog) Setup(src *inbox.Source) sheetsetup.Facts {
 		return sheetsetup.Facts{}
 	}
 	facts := configured.setup
+	facts.AlsoUnsigned = c.alsoUnsigned(src.Provider)
 	facts.Config = slices.Clone(facts.Config)
 	for i, choice := range facts.Config {
 		facts.Config[i].Given = configured.config[choice.Name]
@@ -82,6 +83,21 @@ func (c *Catalog) Setup(src *inbox.Source) sheetsetup.Facts {
 		facts.OrderNeeds = ""
 	}
 	return facts
+}
+
+// alsoUnsigned reports whether a provider also sends unsigned requests. If a user's sheet doesn't say, the built-in
+// sheet that it replaces decides, because it may be a copy from a release without that key.
+func (c *Catalog) alsoUnsigned(provider string) bool {
+	builtIn, err := embedded()
+	if err != nil {
+		return false
+	}
+	for _, catalog := range []*Catalog{c, builtIn} {
+		if s, ok := catalog.sheet(provider); ok && s.alsoUnsigned != nil {
+			return *s.alsoUnsigned
+		}
+	}
+	return false
 }
 
 // setupWarnings reports what a valid source lacks to work as its sheet describes.

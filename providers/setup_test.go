@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -28,6 +29,48 @@ setup: `
 		}
 		if err := providers.Check(file); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("with %s, Check = %v, want %q", setup, err, want)
+		}
+	}
+}
+
+func TestWhichProvidersAlsoSendUnsignedRequests(t *testing.T) {
+	t.Parallel()
+	own := func(name, more string) string {
+		return "name: " + name + `
+about: A test.
+secrets: {token: a token}
+signature: {scheme: token, in: "header:X-Token"}
+message_id: "{json:id}"
+` + more
+	}
+	for name, test := range map[string]struct {
+		provider, sheet string
+		want            bool
+	}{
+		"Mercado Pago":                  {"mercadopago", "", true},
+		"PayPal":                        {"paypal", "", true},
+		"Klarna":                        {"klarna", "", true},
+		"Shopify":                       {"shopify", "", false},
+		"an unknown provider":           {"own", "", false},
+		"a user's sheet":                {"own", own("own", ""), false},
+		"a user's sheet with the key":   {"own", own("own", "also_unsigned: true"), true},
+		"an older copy of a built-in":   {"klarna", own("klarna", ""), true},
+		"a copy that overrides the key": {"klarna", own("klarna", "also_unsigned: false"), false},
+	} {
+		folder := ""
+		if test.sheet != "" {
+			folder = t.TempDir()
+			if err := os.WriteFile(filepath.Join(folder, test.provider+".yaml"), []byte(test.sheet), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		catalog, err := providers.Load(folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		source := &inbox.Source{Provider: test.provider, Settings: []byte("{}")}
+		if got := catalog.Setup(source).AlsoUnsigned; got != test.want {
+			t.Errorf("%s: AlsoUnsigned = %t, want %t", name, got, test.want)
 		}
 	}
 }

@@ -3,6 +3,7 @@
 package commands_test
 
 import (
+	"fmt"
 	"net/http"
 	"regexp"
 	"slices"
@@ -125,6 +126,40 @@ func TestUnsignedKindAtTheSecretURL(t *testing.T) {
 	post(path)
 	i.Quarantined(t, 2)
 	await(client.SeverityNote, "refused 2 requests")
+}
+
+// A proxy strips the signatures of a shop with few webhooks. Only Mercado Pago's sheet expects unsigned requests.
+func TestAQuietSourceLosesItsSignatures(t *testing.T) {
+	t.Parallel()
+	for provider, fails := range map[string]bool{"shopify": true, "mercadopago": false} {
+		t.Run(provider, func(t *testing.T) {
+			t.Parallel()
+			w := rig.NewWorld(t)
+			i := w.Start(t)
+			out := i.Command(t, 0, "connect", provider, "--to", rig.NewDownstream(t, nil).URL,
+				"--secret-file", rig.TempFile(t, appSecret))
+			path := regexp.MustCompile(`/in/` + provider + `/\w+`).FindString(out)
+			w.Exec(t, `UPDATE source SET created_at = now() - interval '1 hour', updated_at = now() - interval '1 hour'`)
+			w.Exec(t, `INSERT INTO source_traffic (source_id, slot, minute, accepted, refused, accepted_at)
+				SELECT id, 0, now() - interval '5 min', 1, 0, now() - interval '5 min' FROM source WHERE name = $1`, provider)
+			for n := range 2 {
+				i.PostSigned(t, &providers.Request{
+					Method: http.MethodPost, Path: path, Header: http.Header{}, Body: fmt.Appendf(nil, `{"id": %d}`, n),
+				})
+			}
+			var found client.Finding
+			i.Reported(t, "a finding says that both had the path token", func() bool {
+				return slices.ContainsFunc(i.Findings(t), func(f client.Finding) bool {
+					found = f
+					return strings.Contains(f.Problem, "refused 2 requests") &&
+						strings.Contains(f.Problem+f.Effect, "path token was right")
+				})
+			})
+			if (found.Severity == client.SeverityError) != fails {
+				t.Errorf("the finding's severity is %s, want an error: %t. %s", found.Severity, fails, found.Problem)
+			}
+		})
+	}
 }
 
 func TestBothEnvironmentsOfApple(t *testing.T) {

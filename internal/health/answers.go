@@ -22,14 +22,15 @@ type Refused struct {
 }
 
 // Refusing reports whether a source is failing because it refuses requests. A failing database doesn't count.
-func Refusing(s *inbox.SourceStats) bool {
+// alsoUnsigned is as in SourceFacts.
+func Refusing(s *inbox.SourceStats, alsoUnsigned bool) bool {
 	v := begin(cmp.Or(s.Answers.At, time.Now()), inbox.HealthRecord{})
-	v.answers(s)
+	v.answers(s, alsoUnsigned)
 	return v.Refused.State == inbox.HealthFailing
 }
 
 // answers judges a source by the requests that it hasn't taken.
-func (v *Verdict) answers(s *inbox.SourceStats) {
+func (v *Verdict) answers(s *inbox.SourceStats, alsoUnsigned bool) {
 	missed, unproven := refused(s, tally.Missed), refused(s, tally.Unproven)
 	v.refusals(s, missed, isMany(&missed.Tally), settle)
 	v.outage(s, refused(s, tally.Unstored))
@@ -41,7 +42,7 @@ func (v *Verdict) answers(s *inbox.SourceStats) {
 	} else {
 		v.refusals(s, unproven, false, usualGap(s, unproven))
 	}
-	v.unsigned(s, refused(s, tally.Unsigned))
+	v.unsigned(s, refused(s, tally.Unsigned), alsoUnsigned)
 	foreign := refused(s, tally.Foreign)
 	explained := foreign.Last.Before(v.Unsigned.Last.Add(reportLag)) && foreign.Last.Sub(s.LastAccepted) < activeFor
 	if !explained {
@@ -49,15 +50,18 @@ func (v *Verdict) answers(s *inbox.SourceStats) {
 	}
 }
 
-// unsigned judges requests that have the path token, but not the provider's signature. Some providers send such a kind
-// beside their webhooks, and only the operator knows whether the app needs it.
-// So they are a failure only if nothing else has ever come, or if they have taken the place of steady traffic.
-func (v *Verdict) unsigned(s *inbox.SourceStats, r Refused) {
+// unsigned judges requests that have the path token, but not the provider's signature. They are a failure if the source
+// accepts no others, as when a proxy strips the signature.
+//
+// Some providers send such a kind beside their webhooks, and only the operator knows whether the app needs it. Theirs
+// are a failure only if nothing else has ever come, or if they have taken the place of steady traffic.
+func (v *Verdict) unsigned(s *inbox.SourceStats, r Refused, alsoUnsigned bool) {
+	acceptsOthers := s.LastAccepted.After(r.First) || s.LastAccepted.After(r.Last.Add(-patience))
 	silence, steady := unusualSilence(s.Answers.Before)
 	continues := r.InARow >= inbox.RefusedRun && r.Last.Sub(s.LastAccepted) >= silence && v.recent(r.Last, activeFor)
 	switch {
 	case r.Total == 0:
-	case s.LastAccepted.IsZero(), steady && continues:
+	case s.LastAccepted.IsZero(), steady && continues, !alsoUnsigned && !acceptsOthers:
 		v.refusals(s, r, false, patience)
 	case v.recent(r.Last, keptFor):
 		v.Unsigned = r.Tally

@@ -16,7 +16,8 @@ import (
 var reasons = map[rune]string{
 	'L': "rate_limited", 'D': "commit_timeout", 'S': "signature_mismatch", 'B': "too_large", 'u': "no_signature",
 	'X': "source_disabled", 'N': "a reason that a later release adds",
-	'T': "no_signature", // with the path token
+	'T': "no_signature", // with the path token, from a provider that also sends unsigned requests
+	'P': "no_signature", // with the path token, from any other provider
 }
 
 // TestAnswers plays requests through two instances' counters and the database. In a script, a space is a round of
@@ -59,6 +60,12 @@ func TestAnswers(t *testing.T) {
 		{"after the only signed one", "+TT " + repeat(". ", 30), "degraded note"},
 		{"three in a minute", "+ " + repeat("T . . . ", 3), "degraded note"},
 		{"between rare signed ones", repeat("+ T . . . T . . . T . . . ", 2), "healthy note"},
+		{"a small shop loses its signatures", "+" + minute + repeat("P"+minute, 2), "failing critical lasted"},
+		{"and gets them back", "+" + minute + repeat("P"+minute, 2) + "+ ", "healthy note"},
+		{"it has lost one", "+" + minute + minute + "P" + minute, "degraded warning lasted"},
+		{"it has accepted one in the last minute", "+ PP ", "degraded note"},
+		{"it accepts others between them", repeat("P+ ", 18), "healthy note"},
+		{"a busy shop loses them again", "P " + steady + repeat("P ", 28), "failing critical lasted"},
 		{"a failover", "+ DD DD DD DD DD ", "failing critical shared"},
 		{"and then silence", "+ DD DD DD DD DD " + repeat(". ", 12), "healthy"},
 		{"an outage", "+ " + repeat("DD ", 14), "failing critical lasted shared"},
@@ -94,7 +101,7 @@ func TestAnswers(t *testing.T) {
 			default:
 				key := tally.Key{SourceID: f.SourceID, Kind: tally.KindOf(reasons[step], true)}
 				counters[at].Add(key, tally.Event{Reason: reasons[step]})
-				if step == 'T' {
+				if step == 'T' || step == 'P' {
 					stats.RefusedInARow++
 					stats.Refusal = &inbox.Refusal{For: reasons[step], At: now}
 					counters[at].Add(tally.Key{SourceID: f.SourceID, Kind: tally.Unsigned}, tally.Event{})
@@ -109,7 +116,8 @@ func TestAnswers(t *testing.T) {
 			t.Fatal(err)
 		}
 		source := &inbox.Source{ID: f.SourceID, Enabled: !strings.Contains(test.script, "X")}
-		v := health.Source(source, &health.SourceFacts{SourceStats: list[0]}, now, inbox.HealthRecord{})
+		facts := health.SourceFacts{SourceStats: list[0], AlsoUnsigned: strings.Contains(test.script, "T")}
+		v := health.Source(source, &facts, now, inbox.HealthRecord{})
 		got := strings.TrimSpace(string(v.State) + " " + string(v.Trouble.Severity))
 		if v.Trouble.Severity != "" && v.Trouble.Until.Sub(v.Trouble.Since) >= time.Minute {
 			got += " lasted"

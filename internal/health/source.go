@@ -24,6 +24,7 @@ type SourceFacts struct {
 	Leftovers, Explained int64
 	Blind                bool // its gap check can't tell whether events are missing
 	Uncounted            bool // its unrouted messages can't be counted
+	AlsoUnsigned         bool // its provider sends unsigned requests beside its webhooks
 }
 
 // Backlog describes the messages that wait in a queue or an outbox.
@@ -46,7 +47,7 @@ func Source(s *inbox.Source, m *SourceFacts, now time.Time, before inbox.HealthR
 	case s.SecretFault != "":
 		v.fail(SecretUnusable, tally.Trouble{Shared: true})
 	case s.TakesRequests():
-		v.answers(&m.SourceStats)
+		v.answers(&m.SourceStats, m.AlsoUnsigned)
 	default:
 		v.backlog(s, m)
 	}

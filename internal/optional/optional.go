@@ -88,6 +88,12 @@ type TenantAdvisor interface {
 	SeparatingKey(*inbox.Source) string
 }
 
+// UnsignedAdvisor extends doctor.SecretAdvisor and leader.Store.
+type UnsignedAdvisor interface {
+	// AlsoUnsigned reports whether the source's provider sends unsigned requests beside its webhooks.
+	AlsoUnsigned(*inbox.Source) bool
+}
+
 // DuplicateAdvisor extends doctor.SecretAdvisor.
 type DuplicateAdvisor interface {
 	// SettingsForVersions returns the settings with which a source delivers an event once in each API version. It returns

@@ -42,6 +42,9 @@ variants:
 default: by-resource
 unnamed: original
 
+# The callbacks to a session's merchant_urls, such as push and authorization.
+also_unsigned: true
+
 secrets:
   secret: the signing key's id, a space, and the key
 

@@ -61,6 +61,9 @@ variants:
 default: topics
 unnamed: actions
 
+# IPNs, and the notifications of QR codes.
+also_unsigned: true
+
 secrets:
   secret: the secret signature that the dashboard shows for the application
 setup: {url_as: each payment's notification_url, or_dashboard: true}

@@ -82,6 +82,9 @@ variants:
 default: resources
 unnamed: ids
 
+# IPNs, which an app verifies by posting them back.
+also_unsigned: true
+
 secrets:
   cert_by_url: >-
     usually not needed; if inboxd can't reach PayPal, the Paypal-Cert-Url of the requests, a space, and the certificate

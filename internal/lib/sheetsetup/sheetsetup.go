@@ -18,6 +18,8 @@ type Facts struct {
 	Config     []Choice
 	// SignedConfig has the names of the configs that are part of the signed text. It follows from the key signed.
 	SignedConfig []string
+	// AlsoUnsigned is the sheet's key also_unsigned. It decides when unsigned requests make the source fail.
+	AlsoUnsigned bool
 }
 
 // Choice is a config for which the provider has a fixed set of values.
