@@ -79,21 +79,21 @@ func readSuspects(ctx context.Context, conn pg.Conn, sql string, args pgx.Strict
 	return pgx.CollectRows(rows, pgx.RowToAddrOfStructByPos[suspect])
 }
 
-// examineAll examines page after page, until one has nothing new.
-func examineAll(ctx context.Context, conn pg.Conn, keys OwnKeys) error {
+// examineAll examines page after page, until one has nothing new. unfinished is true if its turn ends before that.
+func examineAll(ctx context.Context, conn pg.Conn, keys OwnKeys) (unfinished bool, err error) {
 	for started := time.Now(); time.Since(started) < longestTurn; {
 		page, err := readSuspects(ctx, conn, readNext, pgx.StrictNamedArgs{"page": examinePage})
 		if err == nil {
 			err = examine(ctx, conn, keys, page)
 		}
 		if err != nil {
-			return fmt.Errorf("examine breaks of order: %w", pg.MapError(err))
+			return false, fmt.Errorf("examine breaks of order: %w", pg.MapError(err))
 		}
 		if len(page) < examinePage || !slices.ContainsFunc(page, (*suspect).hasNews) {
-			break
+			return false, nil
 		}
 	}
-	return nil
+	return true, nil
 }
 
 func (s *suspect) hasNews() bool {

@@ -69,7 +69,7 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 func ToResend(
 	ctx context.Context, conn pg.Conn, keys OwnKeys, within *inbox.Reach, handler int64,
 ) (messages []int64, err error) {
-	if err := sweep(ctx, conn); err != nil {
+	if _, err := sweep(ctx, conn); err != nil {
 		return nil, err
 	}
 	args := pg.WithReach(within, pgx.StrictNamedArgs{"handler": handler, "most": mostExamined})

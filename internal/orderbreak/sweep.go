@@ -58,14 +58,16 @@ INSERT INTO order_sweep (swept_to) VALUES (@to) ON CONFLICT (one) DO UPDATE SET 
 )
 
 // sweep notes the suspects among the outcomes since the previous sweep. Any number of instances may sweep at once.
-func sweep(ctx context.Context, conn pg.Conn) error {
+// unfinished is true if its turn has ended before the last page.
+func sweep(ctx context.Context, conn pg.Conn) (unfinished bool, err error) {
 	var since, complete time.Time
 	rows, _ := pg.QueryKept(ctx, conn, readSpan, pgx.StrictNamedArgs{"kept": keptFor, "longest": longestCommit})
-	_, err := pgx.ForEachRow(rows, []any{&since, &complete}, func() error { return nil })
+	_, err = pgx.ForEachRow(rows, []any{&since, &complete}, func() error { return nil })
 	sweptTo := complete
 	for started, more := time.Now(), true; more && err == nil; {
 		if time.Since(started) > longestTurn {
 			sweptTo = instant.Earliest(since, complete)
+			unfinished = true
 			break
 		}
 		since, more, err = notePage(ctx, conn, since)
@@ -74,9 +76,9 @@ func sweep(ctx context.Context, conn pg.Conn) error {
 		_, err = conn.Exec(ctx, storeSwept, pgx.StrictNamedArgs{"to": sweptTo})
 	}
 	if err != nil {
-		return fmt.Errorf("search for breaks of order: %w", pg.MapError(err))
+		return false, fmt.Errorf("search for breaks of order: %w", pg.MapError(err))
 	}
-	return nil
+	return unfinished, nil
 }
 
 // notePage notes the suspects of one page, and returns the time of its last outcome.
