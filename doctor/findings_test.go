@@ -21,7 +21,12 @@ import (
 type findingRow struct {
 	doctor, incident     []string // severities, the highest first
 	alert, alertSeverity string
+	hasLastingAlert      bool
 }
+
+// lastingAlert goes on while a finding waits for a person. It is a warning, even if the finding's incident is critical,
+// and the finding may have another alert too.
+const lastingAlert = "InboxdActionNeeded"
 
 // matches returns the matches of a pattern in the files, except tests.
 func matches(t *testing.T, pattern string, globs ...string) (found [][]string) {
@@ -45,9 +50,10 @@ func findingTable(t *testing.T) map[string]findingRow {
 	t.Helper()
 	table := map[string]findingRow{}
 	for _, cells := range matches(t, `(?m)^\| (\x60.*)\|(.*)\|(.*)\|(.*)\| \S.*\|$`, "../docs/health.md") {
-		alert := append(words(cells[4]), "", "")
+		own, _, hasLastingAlert := strings.Cut(cells[4], "warning: `"+lastingAlert+"`")
+		alert := append(words(own), "", "")
 		for _, kind := range words(cells[1]) {
-			table[kind] = findingRow{words(cells[2]), words(cells[3]), alert[1], alert[0]}
+			table[kind] = findingRow{words(cells[2]), words(cells[3]), alert[1], alert[0], hasLastingAlert}
 		}
 	}
 	return table
@@ -82,17 +88,26 @@ func TestAlertsFollowTheTable(t *testing.T) {
 	released := words(`breaker_open expression_failed gap_missing gap_refused handler_behind handler_paused outbox_behind
 		queue_behind source_silent source_unconfirmed unrouted_unmeasured`)
 	table, severities := findingTable(t), map[string]string{}
+	var lasting []string
 	for _, m := range matches(t, `(?s)- alert: (\w+)(.*?)labels: \{severity: (\w+)`, "../deploy/prometheus/alerts.yml") {
 		severities[m[1]] = m[3]
 		selected, _, _ := strings.Cut(m[2], "unless")
 		_, kinds, _ := strings.Cut(selected, "inboxd_finding{kind=")
 		for _, kind := range words(regexp.MustCompile(`".*?"`).FindString(kinds)) {
-			if table[kind].alert != m[1] {
+			if m[1] == lastingAlert {
+				lasting = append(lasting, kind)
+			} else if table[kind].alert != m[1] {
 				t.Errorf("%s selects %s, for which the table has %q", m[1], kind, table[kind].alert)
 			}
 		}
 	}
+	if severities[lastingAlert] != "warning" {
+		t.Errorf("%s is %q, want a warning", lastingAlert, severities[lastingAlert])
+	}
 	for kind, row := range table {
+		if selected := slices.Contains(lasting, kind); selected != row.hasLastingAlert {
+			t.Errorf("%s selects %s: %t, but the table says %t", lastingAlert, kind, selected, row.hasLastingAlert)
+		}
 		if severities[row.alert] != row.alertSeverity {
 			t.Errorf("%s: %s is %q, but the table says %s", kind, row.alert, severities[row.alert], row.alertSeverity)
 		}

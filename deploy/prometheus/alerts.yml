@@ -294,6 +294,19 @@ groups:
             To see the expression, run `inboxd handlers get {{ $labels.handler }} --json`. To test a new expression on
             the latest messages, see `inboxd handlers try --help`.
 
+      # These findings stay after the source or handler has recovered. The label kind lets a silence select one of them.
+      # requests_not_kept is left out because a stranger can cause it, and so are pauses, which people intend.
+      - alert: InboxdActionNeeded
+        expr: |
+          max without (instance, pod, severity) (inboxd_finding{kind=~"order_broken|requests_acceptable|different_bodies|requests_while_disabled|expression_failed"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Events of {{ $labels.source }}{{ $labels.handler }} are missing or stale: {{ $labels.kind }}"
+          description: >-
+            inboxd doesn't repair this by itself. To see the events and the commands that repair it, run
+            `inboxd doctor`. If it is intended, silence this alert for this kind and this source or handler.
+
       - alert: InboxdStaleWritebacks
         expr: increase(inboxd_stale_writebacks_total[15m]) > 0
         labels: {severity: warning}

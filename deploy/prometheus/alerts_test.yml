@@ -345,6 +345,32 @@ tests:
           - {labels: 'ALERTS{alertname="InboxdExpressionFails", alertstate="firing", handler="mail", job="inboxd", severity="warning"}', value: 1}
       - {expr: 'ALERTS{alertname="InboxdExpressionFails", alertstate="firing"}', eval_time: 60m}
 
+  # The leader changes after 10 minutes, and all is repaired after 30. The handler mail is repaired in time.
+  - name: InboxdActionNeeded
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_finding{job="inboxd", instance="a", handler="books", kind="order_broken", severity="note"}', values: 1x10 stale}
+      - {series: 'inboxd_finding{job="inboxd", instance="b", handler="books", kind="order_broken", severity="note"}', values: _x10 1x20 stale}
+      - {series: 'inboxd_finding{job="inboxd", instance="a", handler="books", kind="expression_failed", severity="note"}', values: 1x30 stale}
+      - {series: 'inboxd_finding{job="inboxd", instance="a", source="shop", kind="requests_acceptable", severity="warning"}', values: 1x30 stale}
+      - {series: 'inboxd_finding{job="inboxd", instance="a", source="shop", kind="different_bodies", severity="note"}', values: 1x30 stale}
+      - {series: 'inboxd_finding{job="inboxd", instance="a", source="shop", kind="requests_while_disabled", severity="note"}', values: 1x30 stale}
+      - {series: 'inboxd_finding{job="inboxd", instance="a", handler="mail", kind="order_broken", severity="note"}', values: 1x10 stale}
+      - {series: 'inboxd_finding{job="inboxd", instance="a", source="shop", kind="requests_not_kept", severity="note"}', values: 1x60}
+      - {series: 'inboxd_finding{job="inboxd", instance="a", source="shop", kind="source_disabled", severity="note"}', values: 1x60}
+      - {series: 'inboxd_finding{job="inboxd", instance="a", handler="books", kind="handler_paused", severity="note"}', values: 1x60}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="InboxdActionNeeded", alertstate="firing"}', eval_time: 14m}
+      - expr: ALERTS{alertname="InboxdActionNeeded", alertstate="firing"}
+        eval_time: 16m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="InboxdActionNeeded", alertstate="firing", handler="books", job="inboxd", kind="order_broken", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="InboxdActionNeeded", alertstate="firing", handler="books", job="inboxd", kind="expression_failed", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="InboxdActionNeeded", alertstate="firing", source="shop", job="inboxd", kind="requests_acceptable", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="InboxdActionNeeded", alertstate="firing", source="shop", job="inboxd", kind="different_bodies", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="InboxdActionNeeded", alertstate="firing", source="shop", job="inboxd", kind="requests_while_disabled", severity="warning"}', value: 1}
+      - {expr: 'ALERTS{alertname="InboxdActionNeeded", alertstate="firing"}', eval_time: 35m}
+
   - name: InboxdStaleWritebacks
     interval: 1m
     input_series:
