@@ -46,7 +46,7 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 	// A break of order is over as soon as it is known, so its Since lets the incident open at once. The replay of a
 	// finished delivery opens none, because the operator may mean it.
 	if at := m.OrderBreaks.At; v.recent(at, patience) {
-		v.warn(tally.Trouble{Since: at.Add(-patience), Until: at})
+		v.warn(tally.Trouble{Since: at.Add(-patience), Until: at, Sudden: "order_broken"})
 	}
 	// The state stays degraded, because the failures may be intended.
 	if skipped := &m.Skipped; skipped.Total >= inbox.RefusedRun && m.DoneAt.Before(skipped.First.Add(reportLag)) {

@@ -49,7 +49,8 @@ func (s *span) hasLasted(t tally.Trouble, now time.Time) bool {
 func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next Incident, changed bool) {
 	tr.observe(open, t, now)
 	newKinds := tr.observeKinds(open, t, now)
-	kindsDue := tr.newKindHasLasted(t)
+	_, sudden := tr.kinds[t.Sudden]
+	kindsDue := sudden || tr.newKindHasLasted(t)
 	switch {
 	case open == nil:
 		if !tr.justifiesAlert(t, now) {
@@ -62,6 +63,9 @@ func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next 
 		return next, true
 	case tr.needsUpdate(open, t, kindsDue, now):
 		next = *open
+	case sudden: // the incident is critical, and that trouble hasn't been over for long enough
+		next = *open
+		t.Severity = open.Severity
 	default:
 		return Incident{}, false
 	}

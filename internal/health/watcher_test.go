@@ -38,6 +38,15 @@ var (
 	mostFail = tally.Trouble{Severity: tally.Critical, Summary: "It answered 500.", Kinds: "failing most_fail"}
 	allFail  = tally.Trouble{Severity: tally.Critical, Summary: "It answered 500.", Kinds: "failing none_gets_through"}
 	unstored = tally.Trouble{Severity: tally.Critical, Shared: true, Database: true}
+
+	// overtaken is what Handler and the findings make of a broken order that is known at the end of the phase before.
+	overtaken = func() tally.Trouble {
+		facts := &health.HandlerFacts{OrderBreaks: tally.OrderBreaks{Count: 1, At: time.Now()}}
+		t := health.Handler(&inbox.Handler{}, facts, facts.OrderBreaks.At, inbox.HealthRecord{}).Trouble
+		t.Kinds = "order_broken"
+		t.Summary = "It answered 500, and then accepted an old message."
+		return t
+	}()
 )
 
 func TestIncidents(t *testing.T) {
@@ -98,6 +107,12 @@ func TestIncidents(t *testing.T) {
 		}},
 		{"all fail again much later", "opened critical books, updated critical books, updated critical books", []phase{
 			{seconds: 80, books: allFail}, {seconds: 900, books: mostFail}, {seconds: 200, books: allFail},
+		}},
+		{"the order breaks in an outage", "opened critical books, updated critical books, closed critical books", []phase{
+			{seconds: 80, books: critical}, {seconds: 50, books: overtaken, isOver: true}, {seconds: 20},
+		}},
+		{"the order breaks in a warning", "opened warning books, updated warning books, closed warning books", []phase{
+			{seconds: 80, books: warning}, {seconds: 50, books: overtaken, isOver: true}, {seconds: 20},
 		}},
 		{"a second finding that passes", "opened warning books", []phase{
 			{seconds: 80, books: warning}, {seconds: 20, books: skipping}, {seconds: 80, books: warning},
