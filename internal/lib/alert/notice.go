@@ -16,8 +16,13 @@ type Notice struct {
 	Host    string    `json:"host"` // of the handler
 	Source  string    `json:"source"`
 
-	Severity string `json:"severity"` // only in the notices about an incident
+	Severity    string `json:"severity"`     // only in the notices about an incident
+	NeedsAction bool   `json:"needs_action"` // the closed incident has left something for a person
 }
+
+// StepsLead begins the last sentences of a text, which have the commands for the operator. If a text is too long for a
+// service, the part before them is cut.
+const StepsLead = " Next steps: "
 
 // TypeTest is the type of the notice that a ping sends.
 const TypeTest = "inboxd.ping"
@@ -102,6 +107,8 @@ func (n *Notice) kind() kind {
 func (n *Notice) incidentKind() kind {
 	k := kind{title: "Critical", severity: critical} // also if the severity is unknown, so that no page is missed
 	switch {
+	case n.Type == incidentClosed && n.NeedsAction:
+		k = kind{title: "Action needed", severity: warning}
 	case n.Type == incidentClosed:
 		k = kind{title: "Resolved", severity: resolved}
 	case n.Severity == warning:

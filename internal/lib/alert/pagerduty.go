@@ -130,11 +130,12 @@ func (w *Webhook) events(d *Delivery, i incident, subject string, n *Notice) (ev
 			events = append(events, w.resolve(key))
 		}
 	}
+	isOpen := n.Type != i.recovery // a recovery that needs action has the severity of a warning, but must not trigger one
 	if i.severities == nil {
-		add(d.dedupKey(i.problems[0], subject), n.Type != i.recovery)
+		add(d.dedupKey(i.problems[0], subject), isOpen)
 	}
 	for _, severity := range i.severities {
-		add(d.dedupKey("incident", subject+"/"+severity), severity == n.kind().severity)
+		add(d.dedupKey("incident", subject+"/"+severity), isOpen && severity == n.kind().severity)
 	}
 	return events
 }

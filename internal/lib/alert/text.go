@@ -21,17 +21,33 @@ func fit(text string, limit int, escape *strings.Replacer) string {
 	}
 	for keep := limit; ; keep = keep * 9 / 10 {
 		// Cut before defusing, because a cut can turn a harmless word into a host name.
-		result := text
-		if len(text) > keep {
-			result = strings.ToValidUTF8(text[:keep], "") + " …"
-		}
-		if result = defuse(result); escape != nil {
+		result := defuse(shorten(text, keep))
+		if escape != nil {
 			result = escape.Replace(result)
 		}
 		if len(result) <= limit {
 			return result
 		}
 	}
+}
+
+// shorten returns about keep bytes of text. The steps at its end stay, if they leave room for the cause.
+func shorten(text string, keep int) string {
+	if len(text) <= keep {
+		return text
+	}
+
+	steps := ""
+	if at := strings.LastIndex(text, StepsLead); at >= 0 && len(text)-at <= keep*2/3 {
+		steps = text[at:]
+	}
+	head := strings.ToValidUTF8(text[:keep-len(steps)], "")
+
+	// The start of a command may do more than the whole one, such as without its --dry-run.
+	if at := strings.LastIndex(head, "`inboxd "); at >= 0 && !strings.Contains(head[at+1:], "`") {
+		head = head[:at]
+	}
+	return head + " …" + steps
 }
 
 // oneLine removes line breaks, with which a text could imitate another alert, and invisible characters, which could

@@ -39,6 +39,7 @@ type Shown struct {
 	Links    []string // also those that a client would create from an address in the text
 	Mentions []string
 	Markup   []string // texts that the service would format, apart from links and code blocks
+	Color    string   // of the title or beside it, as the service names it; Slack's blocks have none
 
 	Action, Key, Severity string // of a PagerDuty event
 

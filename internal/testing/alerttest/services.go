@@ -1,6 +1,7 @@
 package alerttest
 
 import (
+	"cmp"
 	"fmt"
 	"html"
 	"math"
@@ -140,6 +141,7 @@ func readTeams(r *reader, request *http.Request, body []byte) {
 				r.require(slices.Contains([]string{"", "default", "good", "warning", "attention"}, run.Color),
 					"the color %q", run.Color)
 				r.plain(run.Text)
+				r.Color = cmp.Or(r.Color, run.Color)
 			}
 		}
 		for _, action := range card.Actions {
@@ -189,6 +191,7 @@ func readDiscord(r *reader, request *http.Request, body []byte) {
 		r.length("footer.text", embed.Footer.Text, 1, 2048)
 		all.WriteString(embed.Title + embed.Description + embed.Footer.Text)
 		r.formatted(embed.Title, markdownLink)
+		r.Color = fmt.Sprintf("#%06x", embed.Color)
 		for _, code := range codeBlock.FindAllStringSubmatch(embed.Description, -1) {
 			r.plain(code[1])
 		}
