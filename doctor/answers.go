@@ -25,6 +25,7 @@ func (v *verdict) unstored(s *inbox.Source) {
 		"They got 503, so they are lost unless the provider retries. In the database, look for a lock, a full disk or "+
 			"a missing privilege.",
 	).addCommand(psql("SELECT pid, state, wait_event, left(query, 80) FROM pg_stat_activity ORDER BY xact_start"))
+	v.waitsForPerson(r.Last)
 }
 
 func countedRequests(t *tally.Tally) string {
@@ -115,6 +116,11 @@ func (v *verdict) unkept(s *inbox.Source, answers *tally.Answers) {
 				"and let it send them again. This note ends a day after the last such request.")
 		if flags := remedies[t.Reason]; flags != "" {
 			f.addCommand("inboxd sources " + fmt.Sprintf(flags, s.Name))
+		}
+		if tally.KindOf(t.Reason, true) == tally.Unproven {
+			v.mayWaitForPerson(t.Last)
+		} else {
+			v.waitsForPerson(t.Last)
 		}
 	}
 }

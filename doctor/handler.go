@@ -153,6 +153,7 @@ func (v *verdict) handlerCause(h *inbox.Handler, m *handlerVitals) {
 	case health.Paused:
 		v.report(severityNote, "handler_paused", about+"is paused", rulesFor(h).whileFailing+unsent+m.waiting()).
 			addActions(resume(h.Name))
+		v.waitsForPerson(h.UpdatedAt)
 	case health.NotPolled:
 		v.handlerNotPolled(h, m)
 	case health.BreakerOpen:

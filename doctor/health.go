@@ -49,6 +49,7 @@ func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 		*v = j.begin(inbox.Subject{HandlerID: h.ID}, h.Name)
 		*measured = handlers.of(h)
 		v.Verdict = health.Handler(h, &measured.HandlerFacts, v.now, v.before)
+		v.holdsLate = h.Late == inbox.LateHold
 		v.handler(h, measured)
 		j.droppedParameters(v, h)
 		v.expiredSignatures(h, measured, j.Secrets)
@@ -70,8 +71,13 @@ type verdict struct {
 	findings []inbox.Finding
 	causes   []int // the indexes of the findings that aren't mere advice
 
+	leftovers []leftover
+	holdsLate bool // the handler parks late messages
+
 	within    *inbox.Reach   // what the caller may see; set for a source
 	forCaller map[int]string // see addForCaller; by the finding's index
+
+	callerCommands []string // they name a handler that the source's team may not see, so notices omit them
 }
 
 func (j *Judge) begin(subject inbox.Subject, name string) verdict {
@@ -83,6 +89,7 @@ func (v *verdict) end() inbox.Assessment {
 		Subject: v.subject, Name: v.name, Wait: v.Wait, Trouble: v.summarized(),
 		Health: inbox.Health{State: v.State, Since: v.now, Findings: v.findings},
 	}
+	a.Trouble.Repair = v.repair()
 	if v.State == v.before.State {
 		a.Since = v.before.Since
 	}
@@ -99,16 +106,8 @@ func (v *verdict) summarized() tally.Trouble {
 	if t.Severity == "" {
 		return tally.Trouble{}
 	}
-	var (
-		causes []inbox.Finding
-		texts  []string
-	)
-	for _, i := range v.causes {
-		causes = append(causes, v.findings[i])
-	}
-	if !t.Database { // otherwise its finding stays first, also as a note after the repair
-		sortFindings(causes)
-	}
+	var texts []string
+	causes := v.sortedCauses()
 	for _, f := range causes {
 		texts, t.Kinds = append(texts, f.Problem, f.Effect), t.Kinds+" "+f.Kind
 	}
@@ -121,6 +120,17 @@ func (v *verdict) summarized() tally.Trouble {
 	}
 	t.Kind, t.Summary = causes[0].Kind, strings.Join(texts, " ")
 	return t
+}
+
+// sortedCauses returns the findings that explain the verdict, the most severe first.
+func (v *verdict) sortedCauses() (causes []inbox.Finding) {
+	for _, i := range v.causes {
+		causes = append(causes, v.findings[i])
+	}
+	if !v.Trouble.Database { // otherwise its finding stays first, also as a note after the repair
+		sortFindings(causes)
+	}
+	return causes
 }
 
 // report adds a finding that explains the verdict. The result is valid until the next finding is added.

@@ -30,6 +30,7 @@ func TestLimitIsOnlyANote(t *testing.T) {
 		want := assessLimited(h, tally.Limit{}, due)
 		got := assessLimited(h, tally.Limit{Instances: 2, Fewest: 3, Most: 5}, due)
 		got.Trouble.Summary = want.Trouble.Summary // it has the advice
+		got.Trouble.Repair = want.Trouble.Repair
 		if got.State != want.State || !reflect.DeepEqual(got.Trouble, want.Trouble) {
 			t.Errorf("with a limit, the health is %+v, want %+v", got, want)
 		}

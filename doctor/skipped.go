@@ -71,13 +71,15 @@ func (j *Judge) differentBodies(v *verdict, s *inbox.Source, t tally.Tally) {
 }
 
 // keptWhileDisabled reports the requests that an enabled source has in its quarantine from the time before.
-func (v *verdict) keptWhileDisabled(s *inbox.Source, n int64) {
-	if n > 0 {
-		v.advise(severityNote, "requests_while_disabled", fmt.Sprintf("The source %s has kept %s while it was disabled",
-			s.Name, formatCount(inbox.Count{N: n}, "authentic request", "authentic requests")),
-			"They got 404 and weren't delivered. Deliver them before they expire in the quarantine, or delete them.",
-		).addActions(deliverQuarantined(s.Name, inbox.SourceDisabled))
+func (v *verdict) keptWhileDisabled(s *inbox.Source, answers *tally.Answers) {
+	if answers.WhileDisabled == 0 {
+		return
 	}
+	v.advise(severityNote, "requests_while_disabled", fmt.Sprintf("The source %s has kept %s while it was disabled",
+		s.Name, formatCount(inbox.Count{N: answers.WhileDisabled}, "authentic request", "authentic requests")),
+		"They got 404 and weren't delivered. Deliver them before they expire in the quarantine, or delete them.",
+	).addActions(deliverQuarantined(s.Name, inbox.SourceDisabled))
+	v.waitsForPerson(answers.LastWhileDisabled)
 }
 
 // deliverQuarantined is verifyAgain for the requests that are accepted only if their reason is named.

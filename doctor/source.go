@@ -139,6 +139,7 @@ func (j *Judge) sourceCause(v *verdict, s *inbox.Source, m *sourceVitals, backlo
 	if !s.Enabled {
 		v.advise(severityNote, "source_disabled", "The source "+s.Name+" is disabled",
 			effectOn(s, "Requests to the source get 404. Authentic ones are quarantined.")).addActions(enable(s.Name))
+		v.waitsForPerson(s.UpdatedAt)
 	}
 }
 
@@ -190,10 +191,11 @@ func (v *verdict) unsigned(s *inbox.Source) {
 			"signature. Your app doesn't get those. If it needs them, read the provider's notes. If all requests have been "+
 			"refused since, a proxy may be removing the signature. This note ends a day after the last such request.",
 	).addCommand("inboxd quarantine list --source " + s.Name).addCommand("inboxd providers show " + s.Provider)
+	v.mayWaitForPerson(t.Last)
 }
 
 func (j *Judge) sourceAdvice(v *verdict, s *inbox.Source, m *sourceVitals) {
-	v.keptWhileDisabled(s, m.traffic.Answers.WhileDisabled)
+	v.keptWhileDisabled(s, &m.traffic.Answers)
 	q := m.refused()
 	if n := j.Vitals.Counts.Acceptable[s.ID]; n > 0 {
 		v.report(severityWarning, "requests_acceptable", fmt.Sprintf("The source %s would now accept %s", s.Name,

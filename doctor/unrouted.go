@@ -72,6 +72,7 @@ func (v *verdict) unroutedStill(s *inbox.Source, types []inbox.UnroutedType, han
 		f.Effect = "A handler's expression has left these messages out. " + ignoreIfIntended +
 			" Otherwise correct the expression, and replay them."
 		command = "inboxd handlers change " + name + " --expression EXPRESSION"
+		v.callerCommands = append(v.callerCommands, command)
 	}
 	f.addCommand(command).addCommand(deliverUnrouted(s.Name).Command).orIgnore(s, types)
 }

@@ -72,4 +72,8 @@ type Notice struct {
 	// empty, the subject is the whole installation.
 	Incident string `json:"incident,omitempty"` // the incident's id
 	Severity string `json:"severity,omitempty"` // "critical" or "warning"
+
+	// NeedsAction is true in a NoticeIncidentClosed if the incident has left something that waits for a person. Text
+	// says what.
+	NeedsAction bool `json:"needs_action,omitempty"`
 }

@@ -20,8 +20,8 @@ const (
 )
 
 // announce stores the notices that the incidents owe. It stops at the first failure, and the next turn goes on. The
-// ids of notices are derived from the stored incident, so a repeated notice is a duplicate.
-func (w *Watcher) announce(ctx context.Context, incidents []Incident) (err error) {
+// ids of notices are derived from the stored incident, so a repeated notice is a duplicate. latest may be nil.
+func (w *Watcher) announce(ctx context.Context, incidents []Incident, latest *Assessed) (err error) {
 	if len(incidents) == 0 {
 		return nil
 	}
@@ -31,7 +31,10 @@ func (w *Watcher) announce(ctx context.Context, incidents []Incident) (err error
 	for _, i := range incidents {
 		before, now := i, w.cfg.Clock()
 		for due := i.due(now); heard && err == nil && due != ""; due = i.due(now) {
-			notice := w.notice(&i, due, now)
+			if due == inbox.NoticeIncidentClosed && latest == nil {
+				break // only an assessment shows what is left
+			}
+			notice := w.notice(ctx, &i, due, now, latest)
 			if err = limited(ctx, func(ctx context.Context) error { return w.cfg.Tell(ctx, notice) }); err == nil {
 				i.notices, i.toldSeverity, i.toldKinds, i.toldAt = i.notices+1, i.Severity, i.kinds, now
 				i.settled = due == inbox.NoticeIncidentClosed
@@ -64,7 +67,9 @@ func (i *Incident) due(now time.Time) inbox.NoticeType {
 	return ""
 }
 
-func (w *Watcher) notice(i *Incident, t inbox.NoticeType, now time.Time) inbox.Notice {
+func (w *Watcher) notice(
+	ctx context.Context, i *Incident, t inbox.NoticeType, now time.Time, latest *Assessed,
+) inbox.Notice {
 	n := inbox.Notice{
 		ID: fmt.Sprintf("%s/%d/%d", t, i.ID, i.notices+1), Type: t, Text: i.Summary,
 		Incident: strconv.FormatInt(i.ID, 10), Severity: string(i.Severity),
@@ -77,7 +82,8 @@ func (w *Watcher) notice(i *Incident, t inbox.NoticeType, now time.Time) inbox.N
 	switch {
 	case t == inbox.NoticeIncidentOpened:
 	case t == inbox.NoticeIncidentClosed:
-		n.Text = w.closingText(i)
+		n.Text, n.NeedsAction = w.closingText(ctx, i, latest)
+		return n
 	case i.Severity == i.toldSeverity && i.kinds != i.toldKinds:
 		added := strings.Fields(strings.TrimPrefix(i.kinds, i.toldKinds))
 		n.Text = "There is another problem (" + strings.Join(added, ", ") + "). " + i.Summary
@@ -88,25 +94,8 @@ func (w *Watcher) notice(i *Incident, t inbox.NoticeType, now time.Time) inbox.N
 	default:
 		n.Text = "Messages get through again, but something is left. " + i.Summary
 	}
+	n.Text += openSteps(i.Subject, latest)
 	return n
-}
-
-func (w *Watcher) closingText(i *Incident) string {
-	text := fmt.Sprintf("The incident that began at %s is over.", formatTime(i.BeganAt))
-	if i.Affected > 0 {
-		text += " At its worst it affected " + count(i.Affected, "message", "messages") + "."
-	}
-	if i.Subject == installation {
-		return strings.TrimSpace(text + " " + w.outage.text())
-	}
-	snapshot := w.cfg.Snapshot()
-	if at := slices.IndexFunc(w.discards, func(d tally.Discard) bool { return d.HandlerID == i.HandlerID }); at >= 0 {
-		return text + " " + discardText(w.discards[at])
-	}
-	if snapshot.SourceByID(i.SourceID) == nil && snapshot.Handler(i.HandlerID) == nil {
-		text += " " + i.Name + " was deleted."
-	}
-	return text
 }
 
 func count(n int64, one, many string) string {

@@ -32,8 +32,7 @@ func (w *Watcher) troubles(
 	for subject, i := range open {
 		troubles[subject] = NamedTrouble{Name: i.Name}
 	}
-	w.discards = latest.Discards
-	for _, d := range w.discards {
+	for _, d := range latest.Discards {
 		if w.cfg.Clock().Sub(d.Last) < patience {
 			troubles[inbox.Subject{HandlerID: d.HandlerID}] = NamedTrouble{discarded(d), d.Handler}
 		}

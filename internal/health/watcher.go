@@ -25,6 +25,9 @@ type IncidentStore interface {
 	CanNotify(ctx context.Context) error
 	// Spooled counts the messages that were stored from spools since a time, and the requests that still wait there.
 	Spooled(ctx context.Context, since time.Time) (stored, waiting int64, err error)
+	// Quarantined counts the requests that a source has refused in a time, and that are still in the quarantine. refused
+	// doesn't include those that came while it was disabled.
+	Quarantined(ctx context.Context, source int64, from, to time.Time) (refused, whileDisabled int64, err error)
 	Tidy(ctx context.Context) error
 	Expire(ctx context.Context) error
 }
@@ -52,7 +55,6 @@ type Watcher struct {
 	workedAt atomic.Pointer[time.Time] // by Go's clock; nil if the latest turn has found that inboxd doesn't work
 
 	trackers  map[inbox.Subject]*Tracker
-	discards  []tally.Discard
 	outage    outage
 	expiredAt time.Time
 	errTidy   error // of the latest turn; it doesn't stop the heartbeat
@@ -173,7 +175,8 @@ func (w *Watcher) Turn(ctx context.Context, latest *Assessed) (critical bool, er
 	critical = slices.ContainsFunc(unsettled, func(i Incident) bool {
 		return i.Subject == installation && i.ClosedAt.IsZero() && i.Severity == tally.Critical
 	})
-	err, w.errTidy = w.announce(ctx, unsettled), w.tidy(ctx)
+	err = w.announce(ctx, unsettled, latest)
+	w.errTidy = w.tidy(ctx)
 	return critical, err
 }
 

@@ -26,6 +26,11 @@ type phase struct {
 	newLeader    bool
 	isOver       bool // the trouble has ended with the phase before
 	wantCritical bool // at its end, the heartbeat must have stopped
+
+	quarantined []string // the reasons of shop's requests that are refused at the start of the phase
+	disables    bool     // shop, at the start of the phase
+	countFails  bool     // of the quarantine
+	unassessed  bool
 }
 
 var errLocked = errors.New("the table of messages is locked")
@@ -142,6 +147,10 @@ func TestIncidents(t *testing.T) {
 	}
 }
 
+const quarantineRequest = `
+INSERT INTO quarantine (id, numbers, source_id, received_at, refused_for, client, method, query, headers, body)
+SELECT count(*) + 1, '{}', $1, $2, $3, '', 'POST', '', '', '' FROM quarantine`
+
 // play runs a Watcher through the phases, with a turn every 10 s of its clock. It returns the stored notices.
 func play(t *testing.T, phases []phase) []inbox.Notice {
 	f := storetest.New(t)
@@ -157,7 +166,8 @@ func play(t *testing.T, phases []phase) []inbox.Notice {
 		discards []tally.Discard
 	)
 	config := health.WatcherConfig{
-		Store: patient{health.NewDB(f.DB.Pool())}, Clock: func() time.Time { return now }, Snapshot: snapshots.Current,
+		Store: uncounted{patient{health.NewDB(f.DB.Pool())}, &p.countFails},
+		Clock: func() time.Time { return now }, Snapshot: snapshots.Current,
 		Tell: func(ctx context.Context, n inbox.Notice) error {
 			if p.tellFails {
 				return errLocked
@@ -180,6 +190,15 @@ func play(t *testing.T, phases []phase) []inbox.Notice {
 			counted := tally.Tally{Total: p.discards, Last: now}
 			discards = []tally.Discard{{HandlerID: f.HandlerID, Handler: "books", Tally: counted}}
 		}
+		for _, reason := range p.quarantined {
+			f.Exec(t, quarantineRequest, f.SourceID, now, reason)
+		}
+		if p.disables {
+			f.Exec(t, `UPDATE source SET enabled = false WHERE id = $1`, f.SourceID)
+			if err := snapshots.Refresh(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
 		stopped := false
 		for range p.seconds / 10 {
 			now = now.Add(10 * time.Second)
@@ -187,11 +206,15 @@ func play(t *testing.T, phases []phase) []inbox.Notice {
 				until = now
 			}
 			p.books.Until, p.shop.Until = until, until
-			var err error
-			stopped, err = w.Turn(t.Context(), &health.Assessed{All: []inbox.Assessment{
+			latest := &health.Assessed{All: []inbox.Assessment{
 				{Subject: inbox.Subject{SourceID: f.SourceID}, Name: "shop", Trouble: p.shop},
 				{Subject: inbox.Subject{HandlerID: f.HandlerID}, Name: "books", Trouble: p.books},
-			}, Discards: discards})
+			}, Discards: discards}
+			if p.unassessed {
+				latest = nil
+			}
+			var err error
+			stopped, err = w.Turn(t.Context(), latest)
 			if err != nil && !errors.Is(err, errLocked) {
 				t.Fatal(err)
 			}

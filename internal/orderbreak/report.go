@@ -49,6 +49,7 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 		b, known := all[handler]
 		if !known {
 			b.Latest = late
+			b.Last = at
 		}
 		if b.At.IsZero() && !replayed {
 			b.At = at

@@ -76,8 +76,12 @@ SELECT s.id, s.name, coalesce(t.accepted, 0), coalesce(t.refused, 0), greatest(t
                               WHERE source_id = s.id AND refused_for NOT IN (@different, @disabled)
                               ORDER BY id DESC LIMIT @run) AS r
         WHERE s.queue = '' AND r.received_at > greatest(t.accepted_at, m.received_at, '-infinity')),
-       (SELECT count(*) FROM quarantine WHERE s.queue = '' AND source_id = s.id AND refused_for = @disabled)
+       disabled.requests, disabled.last_at
 FROM source AS s
+CROSS JOIN LATERAL (
+    SELECT count(*) AS requests, max(received_at) AS last_at FROM quarantine
+    WHERE s.queue = '' AND source_id = s.id AND refused_for = @disabled
+) AS disabled
 CROSS JOIN LATERAL (
     SELECT sum(accepted) FILTER (WHERE minute > now() - @window::interval)::bigint AS accepted,
            sum(refused) FILTER (WHERE minute > now() - @window::interval)::bigint AS refused,
@@ -185,7 +189,8 @@ func (db *DB) SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.Sou
 			latest            bool
 		)
 		err = row.Scan(&s.SourceID, &s.Source, &s.Accepted, &s.Refused, &accepted, &s.Quiet, &s.SilentAfter, &s.Changed,
-			&request, &reason, &refused, &latest, &s.RefusedInARow, &s.Answers.WhileDisabled)
+			&request, &reason, &refused, &latest, &s.RefusedInARow, &s.Answers.WhileDisabled,
+			pg.Nullable(&s.Answers.LastWhileDisabled))
 		s.LastAccepted, s.LastRefused = pg.OrZero(accepted), pg.OrZero(refused)
 		if latest {
 			s.Refusal = &inbox.Refusal{Request: *request, For: *reason, At: *refused}

@@ -117,6 +117,9 @@ func (l *ledger) want(want string) {
 		got = fmt.Sprint("incident ", b.Resend)
 	} else if b.Count > 0 {
 		got = fmt.Sprint("note ", b.Resend)
+		if b.Last.IsZero() {
+			l.t.Error("the note has no time")
+		}
 	}
 	if got != want {
 		l.t.Fatalf("the leader reports %s, want %s", got, want)

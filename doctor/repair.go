@@ -1,0 +1,101 @@
+package doctor
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/tally"
+)
+
+// This file selects what the notices of an incident say of the findings' steps, and of what outlasts the incident.
+
+// leftover marks a finding that waits for a person.
+type leftover struct {
+	finding  int // its index
+	last     time.Time
+	unproven bool
+}
+
+// waitsForPerson marks the latest finding as one that can outlast an incident, although events are missing or stale.
+// The incident's closing notice then repeats it. last is the time of its latest event.
+func (v *verdict) waitsForPerson(last time.Time) {
+	v.leftovers = append(v.leftovers, leftover{finding: len(v.findings) - 1, last: last})
+}
+
+// mayWaitForPerson is like waitsForPerson, for a finding about requests that may be a stranger's.
+func (v *verdict) mayWaitForPerson(last time.Time) {
+	v.leftovers = append(v.leftovers, leftover{finding: len(v.findings) - 1, last: last, unproven: true})
+}
+
+// repair returns nil if the notices have nothing to add.
+func (v *verdict) repair() *tally.Repair {
+	if v.Trouble.Severity == "" && len(v.leftovers) == 0 {
+		return nil
+	}
+
+	r := &tally.Repair{}
+	if v.Trouble.Severity != "" {
+		for _, f := range v.sortedCauses() {
+			r.Commands = append(r.Commands, v.noticeCommands(&f)...)
+		}
+	}
+	for _, l := range v.leftovers {
+		f := &v.findings[l.finding]
+		r.Leftovers = append(r.Leftovers, tally.Leftover{
+			Text: f.Problem + " " + f.Effect, Commands: v.noticeCommands(f), Last: l.last, Unproven: l.unproven,
+		})
+	}
+	return r
+}
+
+// noticeCommands returns the steps of a finding that somebody can paste from a chat without further thought. They end
+// before the first one that can do harm, because later steps depend on it. The command that shows the whole finding
+// takes its place.
+func (v *verdict) noticeCommands(f *inbox.Finding) (commands []string) {
+	for _, command := range f.Commands {
+		switch {
+		case v.canHarm(command):
+			return append(commands, v.showCommand())
+		case containsAny(command, needDryRun):
+			return append(commands, strings.ReplaceAll(command, dryRun, "")+dryRun)
+		}
+		commands = append(commands, command)
+	}
+	return commands
+}
+
+const dryRun = " --dry-run"
+
+// These are parts of commands.
+var (
+	// needDryRun makes the app get events that it may have handled already.
+	needDryRun = []string{" --out-of-order", " --refused-for " + inbox.DifferentBody}
+
+	harmful = []string{
+		" secrets rotate ", // the app refuses all deliveries until it has the new secret
+		" gaps dismiss ",   // the missing events are no longer reported
+		" tasks retry ",    // later events have passed the outbox's parked tasks
+		"'",                // a chat changes the dots, brackets and spaces in a quoted value, such as a source's settings
+	}
+
+	// retries also send the deliveries that were parked as late.
+	retries = []string{" replay --failed", " --retry"}
+)
+
+func (v *verdict) canHarm(command string) bool {
+	sendsLate := v.holdsLate && containsAny(command, retries)
+	return sendsLate || containsAny(command, harmful) || slices.Contains(v.callerCommands, command)
+}
+
+func (v *verdict) showCommand() string {
+	if v.subject.SourceID != 0 {
+		return "inboxd sources get " + v.name
+	}
+	return "inboxd handlers get " + v.name
+}
+
+func containsAny(text string, parts []string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+}

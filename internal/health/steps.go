@@ -1,0 +1,71 @@
+package health
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/alert"
+	"github.com/inboxd/inboxd/internal/lib/tally"
+)
+
+// This file writes the commands with which a notice ends.
+
+const (
+	doctorCommand  = "inboxd doctor"
+	replayDiscards = "inboxd replay --missed --to-handler HANDLER --dry-run"
+
+	// maxStepBytes limits the commands, so that they fit beside the cause into the shortest text of a service.
+	maxStepBytes = 400
+)
+
+// openSteps returns the steps for an open incident, as nextSteps does. latest may be nil.
+func openSteps(subject inbox.Subject, latest *Assessed) string {
+	if latest == nil || subject == installation {
+		return nextSteps([]string{doctorCommand})
+	}
+	commands := latest.repairOf(subject).Commands
+	for _, discarded := range latest.discardsOf(subject.HandlerID) {
+		commands = discarded.Commands
+	}
+	if len(commands) == 0 { // no command repairs it, or it is over
+		commands = []string{doctorCommand}
+	}
+	return nextSteps(commands)
+}
+
+func (a *Assessed) repairOf(subject inbox.Subject) tally.Repair {
+	for i := range a.All {
+		if repair := a.All[i].Trouble.Repair; a.All[i].Subject == subject && repair != nil {
+			return *repair
+		}
+	}
+	return tally.Repair{}
+}
+
+// nextSteps returns a sentence with the commands, with a space before it, or "". It names each command once.
+func nextSteps(commands []string) string {
+	if len(commands) == 0 {
+		return ""
+	}
+
+	var steps []string
+	size := 0
+	for _, command := range commands {
+		if slices.Contains(steps, command) {
+			continue
+		}
+		size += len(command) + len("``, then ")
+		if size > maxStepBytes {
+			steps = append(steps, doctorCommand)
+			break
+		}
+		steps = append(steps, command)
+	}
+
+	text := alert.StepsLead + "`" + strings.Join(steps, "`, then `") + "`."
+	if strings.Contains(text, "--dry-run") {
+		text += " If your app should get what that selects, repeat it without --dry-run."
+	}
+	return text
+}
