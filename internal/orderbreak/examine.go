@@ -51,6 +51,9 @@ SET examined_at = now(), resend = @resend, broken_at = coalesce(broken_at, now()
 WHERE ` + isUnchanged
 
 	examinePage = 200
+
+	// unlisted stands in the column resend for the needed messages that are too many to list. No message has this number.
+	unlisted = 0
 )
 
 // suspect is a row of order_break: a delivery that its handler may have accepted after a newer message.
@@ -61,7 +64,7 @@ type suspect struct {
 
 	latest []acceptance // sorted by number; see toResend
 	state  state
-	resend []int64 // set if the order is broken
+	resend []int64 // set if the order is broken; it may begin with unlisted
 }
 
 // state is the result of an examination.
@@ -135,10 +138,22 @@ func (s *suspect) judge() {
 	case resend == nil || s.HasExpired:
 		s.state, s.resend = inOrder, nil
 	case s.IsReported || slices.ContainsFunc(s.latest, isMissing):
-		s.state, s.resend = broken, resend
+		s.state, s.resend = broken, s.safeToResend(resend)
 	default:
 		s.state, s.resend = awaited, nil
 	}
+}
+
+// safeToResend returns resend, unless it has messages before a gap. Those would overwrite the states of the messages in
+// the gap, so unlisted takes their place. The newest messages are still sent, until the handler has accepted them.
+func (s *suspect) safeToResend(resend []int64) []int64 {
+	isBeforeGap := func(a acceptance) bool { return a.IsBeforeGap }
+	isNeededBeforeGap := func(a acceptance) bool { return a.IsBeforeGap && slices.Contains(resend, a.Message) }
+	if !slices.ContainsFunc(s.latest, isNeededBeforeGap) {
+		return resend
+	}
+	newest := slices.DeleteFunc(slices.Clone(s.latest), isBeforeGap)
+	return slices.Insert(toResend(s.Message, newest), 0, unlisted)
 }
 
 func (s *suspect) store(batch *pgx.Batch) {

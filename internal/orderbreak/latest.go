@@ -20,18 +20,35 @@ const (
 	// isRepair is true of a job j for out_of_order. No other job without targets has this further status.
 	isRepair = `j.filter @> '{"Also": ["DISCARDED"]}' AND j.filter -> 'Targets' IS NULL`
 
-	// readLatest has the latest acceptance of each suspect m, and of the newest messages n of its key. The handler must
-	// get those last. One statement reads the deliveries and the job's cursor, so that it can't miss a message that the
-	// job is just replaying.
+	// laterOfKey has the messages n that came after the message m with its key.
 	//
 	// The slack is added to n.received_at, so that no index matches that condition. Otherwise PostgreSQL may read the
 	// whole primary key for each suspect. The price is a lookup in each older partition.
+	laterOfKey = ofKey + afterM + ` AND n.received_at + @slack::interval >= m.received_at`
+
+	// comparedWithM has the message m, and at most 200 later ones of its key. Those are the 100 newest, which the handler
+	// must get last, and the 100 that follow m, which it has most likely overwritten. If there are more between them,
+	// the latter have before_gap, and include one more. Most keys are short, and need no second scan.
+	comparedWithM = `
+    WITH newest AS MATERIALIZED (` + laterOfKey + ` ORDER BY n.ordering_key DESC, n.id DESC LIMIT 100)
+    SELECT *, false AS before_gap FROM newest
+    UNION ALL
+    SELECT *, count(*) OVER () > 100 FROM (` + laterOfKey + `
+          AND (SELECT count(*) FROM newest) = 100 AND n.id + 0 < (SELECT min(id) FROM newest)
+        ORDER BY n.ordering_key, n.id LIMIT 101
+    ) AS following
+    UNION ALL
+    SELECT m.id, m.received_at, m.event_time, m.message_type, false`
+
+	// readLatest has the latest acceptance of each suspect m, and of the messages n that it is compared with. One
+	// statement reads the deliveries and the job's cursor, so that it can't miss a message that the job is just
+	// replaying.
 	readLatest = `
 SELECT s.no, n.id, n.event_time, n.received_at, n.message_type, o.last_at,
        CASE WHEN n.id = s.id
              AND EXISTS (SELECT FROM ` + jobsOfSuspect + ` AND d.replay_no = o.last_no AND ` + isRepair + `)
             THEN o.first_at ELSE o.last_at END,
-       o.first_end < o.last_at,
+       o.first_end < o.last_at, n.before_gap,
        EXISTS (SELECT FROM erased_message WHERE id = n.id OFFSET 0),
        EXISTS (SELECT FROM delivery
                WHERE (id, handler_id) = (n.id, s.handler_id) AND status || '' <> 'MANUAL_REQUIRED' OFFSET 0),
@@ -45,11 +62,7 @@ CROSS JOIN LATERAL (
 LEFT JOIN LATERAL (
     SELECT j.id, j.cursor, j.top FROM ` + jobsOfSuspect + ` AND j.status = 'running' ORDER BY j.id DESC LIMIT 1
 ) AS running ON true
-CROSS JOIN LATERAL (
-    (` + ofKey + afterM + ` AND n.received_at + @slack::interval >= m.received_at
-     ORDER BY n.ordering_key DESC, n.id DESC LIMIT 100)
-    UNION ALL
-    SELECT m.id, m.received_at, m.event_time, m.message_type
+CROSS JOIN LATERAL (` + comparedWithM + `
 ) AS n
 CROSS JOIN LATERAL (
     SELECT max(finished_at) FILTER (WHERE ` + isAcceptance + `) AS last_at,
@@ -58,6 +71,10 @@ CROSS JOIN LATERAL (
     FROM outcome WHERE id = n.id AND handler_id = s.handler_id AND finished_at >= n.received_at - @slack
 ) AS o
 WHERE o.last_at IS NOT NULL`
+
+	// forbidBitmaps makes readLatest stop at its limits. PostgreSQL expects a short key, so it would read and sort all
+	// messages of a long one, for each suspect.
+	forbidBitmaps = `SELECT set_config('enable_bitmapscan', 'off', true)`
 
 	readReplays = `SELECT id, created_at, filter FROM job WHERE status = 'running' AND action = 'replay'`
 )
@@ -70,12 +87,17 @@ func addLatest(ctx context.Context, conn pg.Conn, page []*suspect) error {
 	if err != nil {
 		return err
 	}
-	rows, _ = pg.QueryKept(ctx, conn, readLatest, pgx.StrictNamedArgs{
-		"ids":      pg.Column(page, func(s **suspect) int64 { return (*s).Message }),
-		"handlers": pg.Column(page, func(s **suspect) int64 { return (*s).Handler }),
-		"received": pg.Column(page, func(s **suspect) time.Time { return (*s).ReceivedAt }),
-		"slack":    pg.LedgerSlack,
+	results := pg.SendKept(ctx, conn, func(batch *pgx.Batch) {
+		batch.Queue(forbidBitmaps)
+		batch.Queue(readLatest, pgx.StrictNamedArgs{
+			"ids":      pg.Column(page, func(s **suspect) int64 { return (*s).Message }),
+			"handlers": pg.Column(page, func(s **suspect) int64 { return (*s).Handler }),
+			"received": pg.Column(page, func(s **suspect) time.Time { return (*s).ReceivedAt }),
+			"slack":    pg.LedgerSlack,
+		})
 	})
+	_, _ = results.Exec() // results returns any error again on the next read
+	rows, _ = pg.BatchRows(results)
 	var (
 		a           acceptance
 		no, job     int64
@@ -84,7 +106,7 @@ func addLatest(ctx context.Context, conn pg.Conn, page []*suspect) error {
 	)
 	_, err = pgx.ForEachRow(rows, []any{
 		&no, &a.Message, pg.Nullable(&a.EventTime), &a.ReceivedAt, &messageType, &a.At, &a.BeforeRepair, &a.IsRepeat,
-		&a.IsErased, &isQueued, &job,
+		&a.IsBeforeGap, &a.IsErased, &isQueued, &job,
 	}, func() error {
 		s := page[no-1]
 		a.IsComing = isQueued || slices.ContainsFunc(replays, func(r replay) bool {

@@ -1,6 +1,7 @@
 package orderbreak
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -54,6 +55,9 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 		if b.At.IsZero() && !replayed {
 			b.At = at
 		}
+		if slices.Contains(resend, unlisted) {
+			b.TooLong = min(cmp.Or(b.TooLong, late), late)
+		}
 		b.Count++
 		var fits bool
 		b.Resend, fits = withResent(b.Resend, resend)
@@ -99,7 +103,9 @@ func ToResend(
 // withResent adds the messages of one object to a sorted list. It leaves all of them out if the list would get too
 // long, because a part of them would end in a stale state.
 func withResent(list, resend []int64) (_ []int64, fits bool) {
-	if both := slices.Compact(slices.Sorted(slices.Values(slices.Concat(list, resend)))); len(both) <= mostResent {
+	both := slices.Compact(slices.Sorted(slices.Values(slices.Concat(list, resend))))
+	both = slices.DeleteFunc(both, func(message int64) bool { return message == unlisted })
+	if len(both) <= mostResent {
 		return both, true
 	}
 	return list, false

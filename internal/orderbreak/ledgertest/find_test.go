@@ -361,6 +361,63 @@ func TestALargeReplay(t *testing.T) {
 	}
 }
 
+// repair runs the finding's command, and returns the messages that it has sent.
+func (l *ledger) repair() []int64 {
+	messages, err := orderbreak.ToResend(l.t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
+	l.must(nil, err)
+	if len(messages) > 0 {
+		l.RunJob(l.t, l.startReplay(messages...), 500)
+		l.acceptAll()
+	}
+	return messages
+}
+
+// breakLongKey lets the handler accept message 1 after the given number of later ones.
+func (l *ledger) breakLongKey(later int) {
+	parked := l.parkAndOvertake("a")
+	l.deliver(strings.Repeat("a ", later-1))
+	l.retry(parked)
+	l.acceptAll()
+}
+
+func TestTheRepairOfALongKeySendsAllLaterMessages(t *testing.T) {
+	l := newLedger(t)
+	l.breakLongKey(200)
+	if sent := l.repair(); len(sent) != 200 || sent[0] != 2 {
+		t.Errorf("the repair has sent %v, want the messages 2 to 201", sent)
+	}
+	l.want("nothing")
+}
+
+func TestAKeyThatIsTooLongForTheRepairStaysReported(t *testing.T) {
+	l := newLedger(t)
+	l.breakLongKey(210)
+	if sent := l.repair(); len(sent) != 100 || sent[0] != 112 {
+		t.Errorf("the repair has sent %v, want the messages 112 to 211", sent)
+	}
+	if b := l.find()[l.HandlerID]; b.TooLong != 1 || len(b.Resend) > 0 || b.More {
+		t.Errorf("after the repair, the report is %+v, want only message 1 as too long", b)
+	}
+	if sent := l.repair(); len(sent) > 0 {
+		t.Errorf("a second repair has sent %v", sent)
+	}
+
+	l.RunJob(t, l.startReplay(), 500)
+	l.acceptAll()
+	l.repair() // examines all suspects, however busy the machine is
+	l.wantNoSuspect()
+}
+
+func TestNewMessagesDoNotEndAReport(t *testing.T) {
+	l := newLedger(t)
+	l.breakLongKey(1)
+	l.want("incident [2]")
+	l.deliver(strings.Repeat("a ", 100))
+	if b := l.find()[l.HandlerID]; len(b.Resend) != 101 {
+		t.Errorf("the repair would send %v, want the messages 2 to 102", b.Resend)
+	}
+}
+
 func TestTheRepairDoesntWaitForTheLeader(t *testing.T) {
 	l := newLedger(t)
 	l.retry(l.parkAndOvertake("a"))
