@@ -4,6 +4,8 @@ package commands_test
 
 import (
 	"encoding/json"
+	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -33,8 +35,8 @@ func TestReplayWarnsOfOrder(t *testing.T) {
 	}{
 		{"replay 1 --dry-run", true},
 		{"replay 1 --to-handler plain --dry-run", false},
-		{"replay --failed 1 --dry-run", true},
-		{"replay --failed --dry-run", true},
+		{"replay --failed 1 --dry-run", false},
+		{"replay --failed --dry-run", false},
 		{"replay --failed --handler books --dry-run", false},
 		{"replay --status DONE --handler plain --wait", false},
 		{"replay --status DONE --handler books --wait", true},
@@ -48,5 +50,55 @@ func TestReplayWarnsOfOrder(t *testing.T) {
 		if strings.Contains(beside, "order_broken") != step.warns || !json.Valid([]byte(out)) {
 			t.Errorf("inboxd %s prints %q and %q; want JSON, and a warning: %v", step.line, out, beside, step.warns)
 		}
+	}
+}
+
+// A replay of failed deliveries warns only if the app has got a newer message of one of their keys.
+func TestReplayOfFailedWarnsOnlyAfterANewerMessage(t *testing.T) {
+	t.Parallel()
+	url, _ := rig.Answers(t, func(id string) int {
+		if strings.HasPrefix(id, "bad") {
+			return http.StatusUnprocessableEntity
+		}
+		return http.StatusOK
+	})
+	w, i := connected(t, url)
+	i.Expect(t, 0, "handlers change stripe --permanent-status 422")
+	post := func(id string, subscription int) {
+		postOfSubscription(t, i, id, subscription)
+		rig.Eventually(t, id+" is accepted or parked", func() bool {
+			return w.Count(t, `SELECT count(*) FROM delivery WHERE status <> 'MANUAL_REQUIRED'`) == 0
+		})
+	}
+	want := func(warns bool, lines ...string) {
+		t.Helper()
+		for _, line := range lines {
+			if _, notes := i.Say(t, 0, strings.Fields(line)...); strings.Contains(notes, "order_broken") != warns {
+				t.Errorf("inboxd %s prints %q; want a warning: %v", line, notes, warns)
+			}
+		}
+	}
+	const all, one = "replay --failed --dry-run", "replay --failed bad0 --dry-run"
+
+	post("older", 0)
+	post("bad0", 0)
+	post("unrelated", 100)
+	want(false, all, one)
+	for n := 1; n <= 25; n++ { // too many keys to search each
+		post(fmt.Sprint("bad", n), n)
+	}
+	want(false, all, one)
+
+	post("newer", 0)
+	want(false, "replay --failed bad1 --dry-run", "replay --failed --message-id bad1 --dry-run")
+	want(true, all, one, "replay --failed --message-id bad0 --dry-run", "replay --failed --handler stripe")
+}
+
+func postOfSubscription(t *testing.T, i *rig.Instance, id string, subscription int) {
+	t.Helper()
+	body := fmt.Appendf(nil, `{"id": %q, "type": "customer.subscription.updated",
+		"data": {"object": {"id": "sub_%d", "object": "subscription"}}}`, id, subscription)
+	if status, _ := rig.PostStripe(t, i, "stripe", appSecret, body); status != http.StatusOK {
+		t.Fatalf("%s got %d", id, status)
 	}
 }

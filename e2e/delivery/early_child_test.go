@@ -181,7 +181,10 @@ func TestResumeRetriesFirst(t *testing.T) {
 	i.Expect(t, 0, "handlers pause app")
 	postOfSubscription(t, i, "active", "invoice", 60)
 	fixed.Store(true)
-	i.Expect(t, 0, "handlers resume app --retry --wait", "Old events can overwrite", "1 delivered")
+	out, notes := i.Say(t, 0, "handlers", "resume", "app", "--retry", "--wait")
+	if !strings.Contains(out+notes, "1 delivered") || strings.Contains(notes, "Old events can overwrite") {
+		t.Errorf("the command prints %q and %q, want a delivered event and no warning", out, notes)
+	}
 	awaitDone(t, w, 2)
 	if last := w.Count(t, `SELECT id FROM outcome ORDER BY finished_at DESC LIMIT 1`); last != 2 {
 		t.Errorf("the app has accepted message %d last, want 2", last)

@@ -149,20 +149,21 @@ func runJob(
 		}
 		writeSearched(c.Err, plan.Searched)
 		HintLate(c, plan.Late)
-		if mayBreakOrder(job) {
+		if MayOverwrite(ctx, api, job) {
 			HintOrder(ctx, c, api, plannedHandlers(plan))
 		}
 		explainEmptySelection(c, job, plan)
 		hintLeftOut(c, job, plan.FailedHandlers)
 		return nil
 	}
+	mayOverwrite := MayOverwrite(ctx, api, job)
 	created, err := client.Read[client.Job](api.CreateJob(ctx, job))
 	if err != nil {
 		return err
 	}
 	leftOut, late := created.FailedHandlers, created.Late // only this response has them
 	HintLate(c, late)
-	if mayBreakOrder(job) {
+	if mayOverwrite {
 		HintOrder(ctx, c, api, possibleHandlers(job))
 	}
 	defer hintLeftOut(c, job, leftOut)

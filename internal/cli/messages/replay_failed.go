@@ -116,7 +116,10 @@ func (cmd *ReplayCommand) runFailedMessage(ctx context.Context, c *cli.IO) error
 		return cli.ExitError(cli.ExitConflict)
 	}
 	HintLate(c, countLate(replayed.Deliveries))
-	HintOrder(ctx, c, api, handlersOf(replayed.Deliveries))
+	ordered := orderedAmong(ctx, api, handlersOf(replayed.Deliveries))
+	if wasOvertaken(ctx, api, replayed.Deliveries, ordered) {
+		HintOrder(ctx, c, api, ordered)
+	}
 	var failure error
 	if !cmd.DryRun {
 		// A delivery whose scheduled retry has just started isn't retried, so --wait reports that attempt.

@@ -12,16 +12,41 @@ import (
 
 // HintOrder warns if one of the handlers that get a replay keeps order. The name "*" means any handler.
 func HintOrder(ctx context.Context, c *cli.IO, api *client.Client, names []string) {
+	if len(orderedAmong(ctx, api, names)) > 0 {
+		fmt.Fprintln(c.Err, "Old events can overwrite newer ones at an ordered handler,",
+			"which inboxd doctor usually reports within a minute (order_broken).")
+	}
+}
+
+// orderedAmong returns those of the named handlers that keep order. The name "*" means any handler.
+func orderedAmong(ctx context.Context, api *client.Client, names []string) (ordered []string) {
 	if len(names) == 0 {
-		return
+		return nil
 	}
 	handlers, _ := client.Read[client.HandlerList](api.ListHandlers(ctx)) // the replay doesn't depend on the hint
-	if slices.ContainsFunc(handlers.Items, func(h client.HandlerView) bool {
-		return string(h.Ordering) == string(inbox.OrderingKey) && (names[0] == "*" || slices.Contains(names, h.Name))
-	}) {
-		fmt.Fprintln(c.Err, "Old events can overwrite newer ones at an ordered handler,",
-			"which inboxd doctor reports within a minute (order_broken).")
+	for _, h := range handlers.Items {
+		if string(h.Ordering) == string(inbox.OrderingKey) && (names[0] == "*" || slices.Contains(names, h.Name)) {
+			ordered = append(ordered, h.Name)
+		}
 	}
+	return ordered
+}
+
+// MayOverwrite reports whether a job can send an old event after a newer one. Call it before the job starts, because
+// it looks at the deliveries that have failed.
+func MayOverwrite(ctx context.Context, api *client.Client, job client.NewJob) bool {
+	if !mayBreakOrder(job) {
+		return false
+	}
+	if job.Action != client.NewJobActionRetry || job.Handlers != nil {
+		return true
+	}
+	ordered := orderedAmong(ctx, api, possibleHandlers(job))
+	if len(ordered) == 0 {
+		return false
+	}
+	failed, complete := retriedBy(ctx, api, job.Filter)
+	return !complete || wasOvertaken(ctx, api, failed, ordered)
 }
 
 // mayBreakOrder reports whether a job sends events. The repair of a broken order doesn't count, and neither does a job

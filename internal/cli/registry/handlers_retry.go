@@ -44,15 +44,19 @@ func (cmd *handlerCommand) retryFailed(ctx context.Context, c *cli.IO, flag retr
 func (cmd *handlerCommand) startRetry(
 	ctx context.Context, c *cli.IO, api *client.Client, reason *string,
 ) (client.Job, error) {
-	job, err := client.Read[client.Job](api.CreateJob(ctx, client.NewJob{
+	retry := client.NewJob{
 		Action: client.NewJobActionRetry, Filter: client.JobFilter{Handler: &cmd.Name, Failed: new(true)}, Reason: reason,
-	}))
+	}
+	mayOverwrite := messages.MayOverwrite(ctx, api, retry)
+	job, err := client.Read[client.Job](api.CreateJob(ctx, retry))
 	if err != nil {
 		return job, err
 	}
 	fmt.Fprintf(c.Err, "Job %s retries its failed and parked deliveries: inboxd jobs get %[1]s\n", job.ID)
 	messages.HintLate(c, job.Late)
-	messages.HintOrder(ctx, c, api, []string{cmd.Name})
+	if mayOverwrite {
+		messages.HintOrder(ctx, c, api, []string{cmd.Name})
+	}
 	return job, nil
 }
 
