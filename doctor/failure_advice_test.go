@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -23,7 +24,7 @@ func findingsAfter(t *testing.T, timeout time.Duration, failure string) (found [
 		"deliveries_parked": {inbox.HandlerStats{Backlog: backlog{inbox.ManualRequired: {N: 1}}}, works},
 		"handler_behind":    {inbox.HandlerStats{Backlog: failed, OldestDue: ago(99)}, works},
 		"handler_failing":   {stats: inbox.HandlerStats{Backlog: failed}},
-		"breaker_open":      {stats: inbox.HandlerStats{OpenBreaker: &inbox.OpenBreaker{Reason: failure}}},
+		"breaker_open":      {stats: inbox.HandlerStats{Backlog: failed, OpenBreaker: &inbox.OpenBreaker{Reason: failure}}},
 	} {
 		state.stats.HandlerID = 1
 		h := &inbox.Handler{ID: 1, Name: "app", Timeout: timeout, CheckAnswer: true}
@@ -31,7 +32,7 @@ func findingsAfter(t *testing.T, timeout time.Duration, failure string) (found [
 			Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{state.stats}},
 			Activity: map[int64]inbox.Activity{1: state.activity},
 			Failures: []inbox.LatestFailure{
-				{HandlerID: 1, Status: inbox.Failed, Error: failure},
+				{HandlerID: 1, Status: inbox.Failed, Error: failure, Next: now.Add(time.Minute)},
 				{HandlerID: 1, Status: inbox.ManualRequired, Error: "too old for another attempt; " + failure},
 			},
 		}}
@@ -69,6 +70,29 @@ func TestAdviceFitsTheFailure(t *testing.T) {
 			advice := f.Effect + " " + strings.Join(f.Commands, "; ")
 			if !strings.Contains(advice, test.says) || strings.Contains(advice, test.omit) {
 				t.Errorf("after %q, %s says %q, want %q without %q", test.failure, f.Kind, advice, test.says, test.omit)
+			}
+		}
+	}
+}
+
+func TestAnAskedWaitIsNamed(t *testing.T) {
+	t.Parallel()
+	const command = "inboxd replay --failed --handler app"
+	for failure, wait := range map[string]string{
+		"answered 503; its Retry-After asks for 10m0s; `" + command + "` sends now":             "10m0s",
+		"answered 429: busy; its Retry-After asks for over 1h0m0s; `" + command + "` sends now": "over 1h0m0s",
+		"answered 503": "",
+	} {
+		for _, f := range findingsAfter(t, time.Minute, failure) {
+			// A parked delivery waits for no time, and a handler that is behind has due ones.
+			waits := wait != "" && f.Kind != "deliveries_parked" && f.Kind != "handler_behind"
+			named := strings.Contains(f.Effect, "with Retry-After for a wait of "+wait)
+			if named != waits {
+				t.Errorf("after %q, %s says %q", failure, f.Kind, f.Effect)
+			}
+			hasTime := strings.Contains(f.Effect, "until "+formatTime(now.Add(time.Minute)))
+			if waits && (!hasTime || strings.Contains(f.Effect, "backoff") || !slices.Contains(f.Commands, command)) {
+				t.Errorf("%s says %q with %q, want the time and the command, and no backoff", f.Kind, f.Effect, f.Commands)
 			}
 		}
 	}

@@ -178,7 +178,7 @@ func (v *verdict) breakerOpen(h *inbox.Handler, m *handlerVitals) {
 	f := v.report(severityError, "breaker_open",
 		fmt.Sprintf("The handler %s is failing, and its breaker has been open since %s: %s",
 			h.Name, formatTime(m.OpenBreaker.OpenedAt), m.OpenBreaker.Reason),
-		"inboxd sends only occasional trial attempts. "+m.waiting())
+		"inboxd sends only occasional trial attempts. "+m.waiting()+v.askedWait(m))
 	if f.askAboutAnswers(h, m, m.OpenBreaker.Reason, m.errors.Failed) {
 		return
 	}
@@ -322,7 +322,10 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 		return
 	}
 	fix, failure := fixThenRetry, m.lastError()
-	if m.Backlog[inbox.Failed].N+m.Backlog[inbox.Processing].N > 0 {
+	if wait := v.askedWait(m); wait != "" {
+		f.Effect += " " + m.waiting() + wait
+		fix = " If the app works again, you can retry them now."
+	} else if m.Backlog[inbox.Failed].N+m.Backlog[inbox.Processing].N > 0 {
 		f.Effect += " " + m.waiting() + " inboxd retries them with backoff."
 		fix = " After you fix the handler, you can retry them immediately."
 	}
@@ -360,7 +363,7 @@ func (v *verdict) deliveriesFailed(h *inbox.Handler, m *handlerVitals) {
 	problem := formatCount(m.Backlog[inbox.Failed], "delivery has", "deliveries have") + " failed at the handler " + h.Name
 	if m.failed.Error != "" { // see latestFailure
 		problem += ": " + m.failed.Error
-		effect += " inboxd will retry the failed deliveries by " + formatTime(m.failed.Next) + "."
+		effect += cmp.Or(v.askedWait(m), " inboxd will retry the failed deliveries by "+formatTime(m.failed.Next)+".")
 	}
 	f := v.report(severityWarning, kind, problem, effect)
 	if f.askAboutAnswers(h, m, m.failed.Error, m.errors.Failed) {

@@ -41,10 +41,11 @@ func (t *httpTarget) judge(
 		return
 	}
 	now := t.cfg.Clock()
+	var asked time.Duration // with Retry-After
 	if wrong != nil {
 		judgeWrongAnswer(h, wrong, mask, r)
 	} else {
-		judgeFailure(h, resp, now, r)
+		asked = judgeFailure(h, resp, now, r)
 	}
 	if to := redirectTarget(resp); to != "" {
 		r.Error = inbox.ErrorText(r.Error + "; its Location is " + string(mask([]byte(to))) + httpsAdvice(h, to))
@@ -53,9 +54,13 @@ func (t *httpTarget) judge(
 	if err == nil && r.Verdict == inbox.VerdictRetry && at.After(now) {
 		r.Delay = min(at.Sub(now), inbox.MaxRetryAfter)
 		r.AskedFor = r.Delay
+		asked = 0
 	}
 	if reason := resp.Header.Get("Inbox-Reason"); reason != "" {
 		r.Error = inbox.ErrorText(r.Error + ": " + string(mask([]byte(reason))))
+	}
+	if asked > 0 {
+		r.Error += askedWait(h, r, asked)
 	}
 	if newToken {
 		r.Verdict = inbox.VerdictRetry // even if 401 is a permanent status: the token may be the only problem
@@ -69,8 +74,9 @@ func accepts(resp *http.Response) bool {
 	return resultHeader == "done" || resultHeader == "" && resp.StatusCode/100 == 2
 }
 
-// judgeFailure fills in r for a response that is not a success.
-func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox.Result) {
+// judgeFailure fills in r for a response that is not a success. It returns the wait that a Retry-After asks for, or 0
+// if that header doesn't count.
+func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox.Result) (asked time.Duration) {
 	r.Class, r.Error = inbox.ClassStatus, "answered "+strconv.Itoa(resp.StatusCode)
 	switch resultHeader := resp.Header.Get("Inbox-Result"); resultHeader {
 	case "":
@@ -80,11 +86,11 @@ func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox
 	case "retry":
 		r.Class = inbox.ClassResult
 		r.Error += ", inbox-result " + resultHeader
-		return
+		return 0
 	default: // retry, so that a typo in the header doesn't lose the message
 		r.Class = inbox.ClassResult
 		r.Error += " with an inbox-result other than done, retry and permanent"
-		return
+		return 0
 	}
 	if resp.StatusCode >= 300 && resp.StatusCode <= 399 {
 		r.Class = inbox.ClassRedirect
@@ -92,15 +98,36 @@ func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox
 	}
 	if slices.Contains(h.PermanentStatuses, resp.StatusCode) {
 		r.Verdict = inbox.VerdictPermanent
-		return
+		return 0
 	}
 	r.Gone = resp.StatusCode == http.StatusGone
 	if resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable {
-		if after := retryAfter(resp.Header.Get("Retry-After"), now); after > 0 {
-			r.AskedFor = min(after, h.Backoff.Cap)
-			r.Delay = max(r.AskedFor, h.Backoff.Jittered(r.RetryCount))
-		}
+		asked = retryAfter(resp.Header.Get("Retry-After"), now)
 	}
+	if asked > 0 {
+		r.AskedFor = min(asked, h.Backoff.Cap)
+		r.Delay = max(r.AskedFor, h.Backoff.Jittered(r.RetryCount))
+	}
+	return asked
+}
+
+// askedWait returns the end of the error after a Retry-After. A maintenance page often asks for much longer than it
+// lasts, so the operator needs the command that doesn't wait. The package doctor recognizes this text.
+func askedWait(h *inbox.Handler, r *inbox.Result, asked time.Duration) string {
+	wait := max(asked.Round(time.Second), time.Second).String()
+	if asked > h.Backoff.Cap {
+		wait = "over " + h.Backoff.Cap.String()
+	}
+	text := "; its Retry-After asks for " + wait
+	if r.Message == pingMessage {
+		return text
+	}
+
+	command := "inboxd replay --failed --handler " + h.Name
+	if h.Late == inbox.LateHold { // the handler's name alone would select its late events too
+		command += " --last-response-status " + strconv.Itoa(r.ResponseStatus)
+	}
+	return text + "; `" + command + "` sends now"
 }
 
 // retryAfter parses a Retry-After value, either seconds or a date (RFC 9110 section 10.2.3), and returns the delay. It

@@ -571,6 +571,39 @@ func TestRetryAfterBackoff(t *testing.T) {
 	}
 }
 
+func TestTheErrorNamesRetryAfter(t *testing.T) {
+	t.Parallel()
+	const command = "; `inboxd replay --failed --handler shop"
+	for name, test := range map[string]struct {
+		status int
+		after  string
+		late   inbox.Late
+		want   string
+	}{
+		"a maintenance page": {503, "600", "", "answered 503; its Retry-After asks for 10m0s" + command + "` sends now"},
+		"beyond the cap": {
+			429, "86400", "", "answered 429; its Retry-After asks for over 1h0m0s" + command + "` sends now",
+		},
+		"late events are parked": {
+			503, "5", inbox.LateHold,
+			"answered 503; its Retry-After asks for 5s" + command + " --last-response-status 503` sends now",
+		},
+		"the header doesn't count": {500, "600", "", "answered 500"},
+		"the header is invalid":    {503, "soon", "", "answered 503"},
+	} {
+		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Retry-After", test.after)
+			w.WriteHeader(test.status)
+		}))
+		t.Cleanup(srv.Close)
+		h := handlerAt(srv.URL)
+		h.Name, h.Late = "shop", test.late
+		if r := forward(t, h); r.Error != test.want {
+			t.Errorf("%s: error = %q, want %q", name, r.Error, test.want)
+		}
+	}
+}
+
 func TestRetryAfterDates(t *testing.T) {
 	t.Parallel()
 	now := time.Date(1994, 11, 6, 8, 49, 7, 0, time.UTC)

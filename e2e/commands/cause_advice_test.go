@@ -3,10 +3,14 @@
 package commands_test
 
 import (
+	"fmt"
 	"net/http"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
+	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
@@ -29,6 +33,42 @@ func TestAdviceForAnAppWithAQuota(t *testing.T) {
 	}).URL)
 	postEvents(t, i, appSecret, http.StatusOK, strings.Fields(strings.Repeat("updated ", 30))...)
 	rig.WantTexts(t, "the advice", i.FindingWith(t, "breaker_open", "429").Effect, "--rate-limit")
+}
+
+func TestAdviceAfterAMaintenancePage(t *testing.T) {
+	t.Parallel()
+	var back atomic.Bool
+	w, i := connected(t, rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) {
+		if !back.Load() {
+			w.Header().Set("Retry-After", "3000")
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	}).URL)
+	for n := range 4 {
+		postOfSubscription(t, i, fmt.Sprint("first", n), n)
+	}
+	rig.Eventually(t, "four events have failed", func() bool {
+		return w.Count(t, `SELECT count(*) FROM delivery WHERE asked_until IS NOT NULL`) == 4
+	})
+	back.Store(true)
+	for n := range 4 {
+		postOfSubscription(t, i, fmt.Sprint("second", n), n)
+	}
+
+	const command = "inboxd replay --failed --handler stripe"
+	var found client.Finding
+	i.Reported(t, "a finding quotes the error", func() bool {
+		return slices.ContainsFunc(i.Findings(t), func(f client.Finding) bool {
+			found = f
+			return strings.Contains(f.Problem, "Retry-After asks for 50m0s; `"+command)
+		})
+	})
+	rig.WantTexts(t, "the advice", found.Effect, "with Retry-After for a wait of 50m0s", "may wait until")
+	rig.WantTexts(t, "the commands", strings.Join(found.Commands, "\n"), command)
+	if _, notes := i.Say(t, 0, strings.Fields(command)[1:]...); strings.Contains(notes, "order_broken") {
+		t.Errorf("the newer events only wait, but the command prints %q", notes)
+	}
+	rig.Eventually(t, "the app has all events", func() bool { return w.Count(t, `SELECT count(*) FROM outcome`) == 8 })
 }
 
 func TestAdviceForMessagesThatAnExpressionLeftOut(t *testing.T) {
