@@ -63,7 +63,8 @@ func wasOvertaken(ctx context.Context, api *client.Client, failed []client.Deliv
 	for search, since := range searchesFor(oldest) {
 		params := client.ListDeliveriesParams{Handler: &search.handler, From: new(since.Add(-receiptSlack))}
 		if search.key != "" {
-			params.Source, params.OrderingKey = &search.source, &search.key
+			params.Source = &search.source
+			params.OrderingKey = &search.key
 		}
 		sent, complete := listForHint(ctx, api, params, client.DeliveryStatusPROCESSING, client.DeliveryStatusDONE)
 		if !complete || slices.ContainsFunc(sent, overtakes) {
