@@ -58,6 +58,9 @@ type Claim struct {
 
 	// WasExcused is true if attempts have failed, but all were Result.Excused.
 	WasExcused bool
+
+	// Behind is how many deliveries waited behind this one in its lane, at least. It is 0 if they weren't counted.
+	Behind int
 }
 
 // Place is a position in a handler's deliveries, which are ordered by due time and then by message id.

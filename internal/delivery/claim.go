@@ -33,7 +33,10 @@ WITH ready AS (
 )` + claimThese
 
 // claimThese ends a statement that has chosen and locked deliveries in the CTE ready.
-const claimThese = `, claimed AS (
+const claimThese = claimReadyRows + `0` + fromClaimed
+
+// claimReadyRows and fromClaimed surround the last column, which is inbox.Claim.Behind.
+const claimReadyRows = `, claimed AS (
     UPDATE delivery AS d
     SET status = 'PROCESSING', claim_token = @token, claim_seq = nextval('claim_fence'), claimed_at = now(),
         lease_until = now() + r.lease, owner = @owner
@@ -44,8 +47,10 @@ const claimThese = `, claimed AS (
 )
 SELECT now(), id, handler_id, source_id, received_at, next_retry_time, retry_count, max_retry_count, replay_no,
        claim_seq, ordering_key, (SELECT installation FROM snapshot_version WHERE one), early IS TRUE, probe_until,
-       coalesce(first_failed_at, now()), ` + pg.WasExcused + `
-FROM (SELECT) AS one LEFT JOIN claimed ON true
+       coalesce(first_failed_at, now()), ` + pg.WasExcused + `, `
+
+const fromClaimed = `
+FROM (SELECT) AS one LEFT JOIN claimed AS d ON true
 ORDER BY next_retry_time, id`
 
 // claimSettings runs before a claim, in the same transaction. The plan is cached; see pg.KeepPlans. Bitmap scans are
@@ -141,10 +146,11 @@ func (found *claimRows) read(rows pgx.Rows) error {
 		installation                       string
 		failingSince                       time.Time
 		early, wasExcused                  bool
+		behind                             int
 	)
 	_, err := pgx.ForEachRow(rows, []any{
 		&found.now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,
-		&installation, &early, &probeUntil, &failingSince, &wasExcused,
+		&installation, &early, &probeUntil, &failingSince, &wasExcused, &behind,
 	}, func() error {
 		if id != nil {
 			found.claims = append(found.claims, inbox.Claim{
@@ -152,7 +158,7 @@ func (found *claimRows) read(rows pgx.Rows) error {
 				ClaimSeq: *seq, ReceivedAt: *received, NextRetryTime: *due, RetryCount: *retryCount,
 				MaxRetryCount: *maxRetryCount, ReplayNo: *replays, Installation: installation, Early: early,
 				ProbeUntil: pg.OrZero(probeUntil), OrderingKey: pg.OrZero(orderingKey),
-				FailingFor: found.now.Sub(failingSince), WasExcused: wasExcused,
+				FailingFor: found.now.Sub(failingSince), WasExcused: wasExcused, Behind: behind,
 			})
 		}
 		return nil

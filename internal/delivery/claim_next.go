@@ -11,7 +11,8 @@ import (
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
-// claimNext claims the heads that AdvanceSQL has made due in this transaction, which has their locks.
+// claimNext claims the heads that AdvanceSQL has made due in this transaction, which has their locks. It counts
+// the deliveries behind each, so that the results of a long backlog need no statement for their spacing.
 const claimNext = `
 WITH ready AS (
     SELECT d.id, d.handler_id, g.lease
@@ -23,7 +24,8 @@ WITH ready AS (
     ) AS l
     CROSS JOIN LATERAL (SELECT * FROM delivery WHERE id = l.head AND handler_id = g.handler_id LIMIT 1) AS d
     WHERE d.status = 'PENDING' AND d.next_retry_time = now() AND (SELECT guard_sequences())
-)` + claimThese
+)` + claimReadyRows + `
+       (SELECT count(*) FROM (` + firstBehind + `) AS behind)` + fromClaimed
 
 // asksForNext reports whether a result asks for the next delivery of its lane. Those of a batch use the same token.
 func asksForNext(r inbox.Result) bool {
@@ -53,6 +55,7 @@ func (s *laneSteps) advance(batch *pgx.Batch, lanes []inbox.Lane, asking []inbox
 	}
 	next, args := asking[0].Next, pg.LaneArgs(pg.Column(asking, func(r *inbox.Result) inbox.Lane { return r.Lane() }))
 	args["leases"] = pg.Column(asking, func(r *inbox.Result) time.Duration { return r.Next.Lease })
+	args["limit"] = countedBehind
 	args["token"], args["owner"], s.next.token = uuidOf(next.Token), next.Owner, next.Token
 	batch.Queue(claimNext, args).Query(func(rows pgx.Rows) error {
 		err := s.next.read(rows)

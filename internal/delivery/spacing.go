@@ -25,14 +25,19 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @toke
 CROSS JOIN LATERAL (SELECT * FROM delivery WHERE id = g.id AND handler_id = g.handler_id LIMIT 1) AS d
 CROSS JOIN LATERAL (
     SELECT (array_agg(received_at))[1] AS first_received_at, count(*) AS waiting
-    FROM (SELECT received_at FROM delivery WHERE ` + waitingBehind + ` LIMIT (SELECT @limit::integer)) AS behind
+    FROM (` + firstBehind + `) AS behind
 ) AS w
 WHERE d.claim_token = g.token AND w.waiting > 0`
 
-	// waitingBehind is like waitingInLane, for the deliveries behind a delivery d.
-	waitingBehind = `handler_id = d.handler_id AND source_id = d.source_id AND status = 'WAITING'
+	// firstBehind has the first deliveries that wait behind a delivery d. It uses a range, as waitingInLane does.
+	firstBehind = `
+        SELECT received_at FROM delivery
+        WHERE handler_id = d.handler_id AND source_id = d.source_id AND status = 'WAITING'
           AND (ordering_key, id) > (d.ordering_key, d.id) AND ordering_key <= d.ordering_key
-        ORDER BY ordering_key, id`
+        ORDER BY ordering_key, id LIMIT (SELECT @limit::integer)`
+
+	// countedBehind is its limit: the successor, and one more than may wait behind that.
+	countedBehind = retries.MaxSpacedBehind + 2
 
 	// spaceLanes must precede AdvanceSQL, in locked lanes. It is an upsert only so that PostgreSQL finds the rows by
 	// their primary key.
@@ -86,7 +91,7 @@ func (s *Store) decideSpacings(ctx context.Context, conn pg.Conn, results []inbo
 	}
 
 	args := claimArgs(accepted)
-	args["limit"] = retries.MaxSpacedBehind + 2 // the successor, and one more than may wait behind it
+	args["limit"] = countedBehind
 	rows, _ := pg.QueryKept(ctx, conn, readSuccessors, args)
 	_, err := pgx.ForEachRow(rows, []any{&now, &no, &next.ReceivedAt, &next.Behind}, decide)
 	return decided, err

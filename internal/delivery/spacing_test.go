@@ -232,3 +232,22 @@ func TestSpacingLeavesDelaysAlone(t *testing.T) {
 		}
 	})
 }
+
+// TestALongBacklogIsNotRead: a claim that has seen more than five deliveries behind its successor spares its result the
+// statement for the spacing.
+func TestALongBacklogIsNotRead(t *testing.T) {
+	a := newPassingApp(t)
+	for n := range 9 {
+		a.store(fmt.Sprint("a", n))
+	}
+	claim := a.MustClaim(t, 1)[0]
+	for _, wantRead := range []bool{false, true} { // seven wait behind the second delivery, and six behind the third
+		result := lateAnswer(claim, time.Minute)
+		result.Next = &inbox.Hold{Owner: storetest.Owner, Token: storetest.NewToken(), Lease: storetest.Lease}
+		claim = *a.MustRecord(t, result)[0].Next
+		next := lateAnswer(claim, time.Minute)
+		if got := retries.MayBeSpaced(&inbox.Handler{PassRejected: true}, &next); got != wantRead {
+			t.Errorf("with %d behind the claim, MayBeSpaced = %t, want %t", claim.Behind, got, wantRead)
+		}
+	}
+}

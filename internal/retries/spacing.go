@@ -54,7 +54,8 @@ func MayBeSpaced(h *inbox.Handler, r *inbox.Result) bool {
 	}
 	sentAt := r.Ended.Add(-r.Duration)
 	fellBehind := sentAt.Sub(r.ReceivedAt) > h.Delay+backlogAfter
-	return fellBehind && mayAnswerFirst(h)
+	isLong := r.Behind-1 > MaxSpacedBehind // the claim has counted the successor too
+	return fellBehind && !isLong && mayAnswerFirst(h)
 }
 
 // mayAnswerFirst is false for the handlers that report a message's result after their work. A function's work even
