@@ -96,7 +96,8 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 		f.addActions(verifyAgain(s.Name, false))
 	}
 	if r.Kind == tally.Unsigned {
-		f.Effect += " The path token was right, so read in the provider's notes whether it sends some kinds unsigned."
+		f.Effect += " The path token was right, so a proxy may be removing the signature. The provider must then send " +
+			"these again. Otherwise read in the provider's notes whether it sends some kinds unsigned."
 		f.addCommand("inboxd providers show " + s.Provider)
 	}
 }

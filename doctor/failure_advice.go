@@ -20,18 +20,18 @@ const (
 
 const maxTimeout = 10 * time.Minute // the longest that the API accepts
 
-// retryAfter matches the failure after a Retry-After, with the wait that the header has asked for.
-var retryAfter = regexp.MustCompile(`^answered (?:429|503)\b.*; its Retry-After asks for ((?:over )?[0-9.hms]+)(?:;|$)`)
+// retryAfter matches the failure after a Retry-After.
+var retryAfter = regexp.MustCompile(`^answered (?:429|503)\b.*; its Retry-After asks for (?:over )?[0-9.hms]+(?:;|$)`)
 
 // askedWait returns sentences about the wait that the handler has asked for at its quoted failure, with a space before
 // them. It returns "" if no delivery waits for that reason.
 func (v *verdict) askedWait(m *handlerVitals) string {
-	parts := retryAfter.FindStringSubmatch(m.failed.Error)
-	if parts == nil || m.Backlog[inbox.Failed].N == 0 || !m.failed.Next.After(v.now) {
+	waits := m.Backlog[inbox.Failed].N > 0 && m.failed.Next.After(v.now)
+	if !waits || !retryAfter.MatchString(m.failed.Error) {
 		return ""
 	}
-	return " The app has asked with Retry-After for a wait of " + parts[1] + ". inboxd obeys that even if the app is " +
-		"back sooner, so the failed deliveries and related ones may wait until " + formatTime(m.failed.Next) + "."
+	return " inboxd obeys the app's Retry-After up to a limit, even if the app is back sooner. So " +
+		"the failed deliveries and related ones may wait until " + formatTime(m.failed.Next) + "."
 }
 
 // adviseOnFailure adds the advice for a failure, and reports whether there is any.

@@ -79,14 +79,14 @@ func TestAnAskedWaitIsNamed(t *testing.T) {
 	t.Parallel()
 	const command = "inboxd replay --failed --handler app"
 	for failure, wait := range map[string]string{
-		"answered 503; its Retry-After asks for 10m0s; `" + command + "` sends now":             "10m0s",
-		"answered 429: busy; its Retry-After asks for over 1h0m0s; `" + command + "` sends now": "over 1h0m0s",
+		"answered 503; its Retry-After asks for 10m0s; `" + command + "` sends now": "10m0s",
+		"answered 429: busy; its Retry-After asks for over 1h0m0s":                  "over 1h0m0s",
 		"answered 503": "",
 	} {
 		for _, f := range findingsAfter(t, time.Minute, failure) {
 			// A parked delivery waits for no time, and a handler that is behind has due ones.
 			waits := wait != "" && f.Kind != "deliveries_parked" && f.Kind != "handler_behind"
-			named := strings.Contains(f.Effect, "with Retry-After for a wait of "+wait)
+			named := strings.Contains(f.Effect, "obeys the app's Retry-After") && strings.Contains(f.Problem, wait)
 			if named != waits {
 				t.Errorf("after %q, %s says %q", failure, f.Kind, f.Effect)
 			}

@@ -18,13 +18,15 @@ func TestTheFindingSaysWhatTheRepairDoes(t *testing.T) {
 		"several events": {tally.OrderBreaks{Resend: []int64{2, 3, 5}}, "repeat 3 events", "repeat it"},
 		"known ids":      {tally.OrderBreaks{Resend: []int64{2}}, "skips known event IDs ignores", "too many"},
 		"many keys":      {tally.OrderBreaks{Resend: []int64{2}, More: true}, "repeat it while", "--ordering-key"},
-		"a long key":     {tally.OrderBreaks{TooLong: 7}, "The key of message 7 has too many", "repeat it"},
+		"a long key":     {tally.OrderBreaks{TooLong: 7}, "The key of message 7 has too many", "would repeat"},
+		"its command":    {tally.OrderBreaks{TooLong: 7}, "--ordering-key KEY", "app --out-of-order"},
 	} {
 		test.breaks.Count = 1
 		judge := Judge{Handlers: []*inbox.Handler{{ID: 1, Name: "app"}}, Vitals: &inbox.Vitals{
 			Stats: inbox.Stats{At: now}, Counts: tally.Counts{OrderBreaks: map[int64]tally.OrderBreaks{1: test.breaks}},
 		}}
-		effect := judge.Assess(nil)[0].Findings[0].Effect
+		f := judge.Assess(nil)[0].Findings[0]
+		effect := f.Effect + " " + strings.Join(f.Commands, " ")
 		if !strings.Contains(effect, test.says) || strings.Contains(effect, test.omit) {
 			t.Errorf("%s: the finding says %q, want %q without %q", name, effect, test.says, test.omit)
 		}

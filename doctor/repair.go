@@ -59,7 +59,7 @@ func (v *verdict) noticeCommands(f *inbox.Finding) (commands []string) {
 		case v.canHarm(command):
 			return append(commands, v.showCommand())
 		case containsAny(command, needDryRun):
-			return append(commands, strings.ReplaceAll(command, dryRun, "")+dryRun)
+			command = strings.ReplaceAll(command, dryRun, "") + dryRun
 		}
 		commands = append(commands, command)
 	}
@@ -71,7 +71,7 @@ const dryRun = " --dry-run"
 // These are parts of commands.
 var (
 	// needDryRun makes the app get events that it may have handled already.
-	needDryRun = []string{" --out-of-order", " --refused-for " + inbox.DifferentBody}
+	needDryRun = []string{" --out-of-order", " --status DONE ", " --refused-for " + inbox.DifferentBody}
 
 	harmful = []string{
 		" secrets rotate ", // the app refuses all deliveries until it has the new secret

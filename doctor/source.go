@@ -191,7 +191,6 @@ func (v *verdict) unsigned(s *inbox.Source) {
 			"signature. Your app doesn't get those. If it needs them, read the provider's notes. If all requests have been "+
 			"refused since, a proxy may be removing the signature. This note ends a day after the last such request.",
 	).addCommand("inboxd quarantine list --source " + s.Name).addCommand("inboxd providers show " + s.Provider)
-	v.mayWaitForPerson(t.Last)
 }
 
 func (j *Judge) sourceAdvice(v *verdict, s *inbox.Source, m *sourceVitals) {

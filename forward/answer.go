@@ -119,7 +119,8 @@ func askedWait(h *inbox.Handler, r *inbox.Result, asked time.Duration) string {
 		wait = "over " + h.Backoff.Cap.String()
 	}
 	text := "; its Retry-After asks for " + wait
-	if r.Message == pingMessage {
+	isRateLimit := r.ResponseStatus == http.StatusTooManyRequests // sending now would only meet the limit again
+	if isRateLimit || r.Message == pingMessage {
 		return text
 	}
 

@@ -582,8 +582,9 @@ func TestTheErrorNamesRetryAfter(t *testing.T) {
 	}{
 		"a maintenance page": {503, "600", "", "answered 503; its Retry-After asks for 10m0s" + command + "` sends now"},
 		"beyond the cap": {
-			429, "86400", "", "answered 429; its Retry-After asks for over 1h0m0s" + command + "` sends now",
+			503, "86400", "", "answered 503; its Retry-After asks for over 1h0m0s" + command + "` sends now",
 		},
+		"a rate limit": {429, "30", "", "answered 429; its Retry-After asks for 30s"},
 		"late events are parked": {
 			503, "5", inbox.LateHold,
 			"answered 503; its Retry-After asks for 5s" + command + " --last-response-status 503` sends now",

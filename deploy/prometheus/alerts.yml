@@ -302,7 +302,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Events of {{ $labels.source }}{{ $labels.handler }} are missing or stale: {{ $labels.kind }}"
+          summary: "Events of {{ $labels.source }}{{ $labels.handler }} may be missing or stale: {{ $labels.kind }}"
           description: >-
             inboxd doesn't repair this by itself. To see the events and the commands that repair it, run
             `inboxd doctor`. If it is intended, silence this alert for this kind and this source or handler.

@@ -63,7 +63,7 @@ func TestAdviceAfterAMaintenancePage(t *testing.T) {
 			return strings.Contains(f.Problem, "Retry-After asks for 50m0s; `"+command)
 		})
 	})
-	rig.WantTexts(t, "the advice", found.Effect, "with Retry-After for a wait of 50m0s", "may wait until")
+	rig.WantTexts(t, "the advice", found.Effect, "obeys the app's Retry-After", "may wait until")
 	rig.WantTexts(t, "the commands", strings.Join(found.Commands, "\n"), command)
 	if _, notes := i.Say(t, 0, strings.Fields(command)[1:]...); strings.Contains(notes, "order_broken") {
 		t.Errorf("the newer events only wait, but the command prints %q", notes)

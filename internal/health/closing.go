@@ -7,11 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
-	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // This file writes an incident's closing notice, which says what still waits for a person.
@@ -43,7 +40,8 @@ func (w *Watcher) closingText(ctx context.Context, i *Incident, latest *Assessed
 		left = append(left, w.quarantined(ctx, i, began)...)
 	}
 
-	text += describe(" But something is left.", left) + describe(" There is also this to check.", other)
+	text += describe(" But events may still be missing or stale.", left)
+	text += describe(" There is also this to check.", other)
 	var commands []string
 	for _, l := range slices.Concat(left, other) {
 		commands = append(commands, l.Commands...)
@@ -109,58 +107,4 @@ func (a *Assessed) discardsOf(handler int64) []tally.Leftover {
 		}
 	}
 	return nil
-}
-
-// quarantined describes the requests that a source has refused during its incident. They have no finding, because
-// the quarantine of a public URL is rarely empty.
-func (w *Watcher) quarantined(ctx context.Context, i *Incident, since time.Time) []tally.Leftover {
-	source := w.cfg.Snapshot().SourceByID(i.SourceID)
-	if source == nil {
-		return nil
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
-	defer cancel()
-	list := "inboxd quarantine list --source " + i.Name
-	verify := "inboxd quarantine verify --source " + i.Name
-	refused, whileDisabled, err := w.cfg.Store.Quarantined(ctx, source.ID, since, i.ClosedAt)
-	if err != nil { // the notice doesn't wait for the count
-		const unknown = "The quarantine couldn't be read, so it may still have requests from the incident."
-		return []tally.Leftover{{Text: unknown, Commands: []string{list}}}
-	}
-
-	var left []tally.Leftover
-	if whileDisabled > 0 && !source.Enabled { // an enabled source has a finding about them
-		enable := "inboxd sources change " + i.Name + " --enabled"
-		left = append(left, tally.Leftover{
-			Text: "The quarantine has " + count(whileDisabled, "request", "requests") + " that came while the source was " +
-				"disabled.",
-			Commands: []string{enable, verify + " --refused-for " + inbox.SourceDisabled},
-		})
-	}
-	if refused > 0 {
-		left = append(left, tally.Leftover{
-			Text: "The quarantine has " + count(refused, "request", "requests") + " that the source refused during the " +
-				"incident. If the provider sent these and no retry was accepted, their events are missing. Let the " +
-				"provider send them again, or fix the cause and verify them again.",
-			Commands: []string{list, verify},
-		})
-	}
-	return left
-}
-
-// countQuarantined omits different bodies and a queue's messages, whose findings keep an incident open.
-const countQuarantined = `
-SELECT count(*) FILTER (WHERE refused_for <> @disabled), count(*) FILTER (WHERE refused_for = @disabled)
-FROM quarantine
-WHERE source_id = @source AND received_at BETWEEN @from AND @to AND refused_for <> @different AND NOT held`
-
-// Quarantined implements IncidentStore.
-func (db *DB) Quarantined(
-	ctx context.Context, source int64, from, to time.Time,
-) (refused, whileDisabled int64, err error) {
-	err = db.pool.QueryRow(ctx, countQuarantined, pg.Planned, pgx.StrictNamedArgs{
-		"source": source, "from": from, "to": to, "disabled": inbox.SourceDisabled, "different": inbox.DifferentBody,
-	}).Scan(&refused, &whileDisabled)
-	return refused, whileDisabled, pg.MapError(err)
 }

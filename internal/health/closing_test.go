@@ -36,6 +36,11 @@ func TestClosingNotice(t *testing.T) {
 	handlerFails, sourceFails := phase{seconds: 80, books: failing}, phase{seconds: 80, shop: failing}
 	instanceFails := phase{seconds: 80, problem: tally.Warning}
 	refusals := phase{seconds: 80, shop: failing, quarantined: []string{"signature_mismatch", "no_signature"}}
+	// unsigned is an incident with an unsigned request. The source has counted refusals of the given kinds.
+	unsigned := func(finding string, counted ...tally.Kind) []phase {
+		trouble := tally.Trouble{Severity: tally.Critical, Kinds: finding}
+		return []phase{{seconds: 80, shop: trouble, quarantined: []string{"no_signature"}, counted: counted}, {seconds: 80}}
+	}
 	for name, test := range map[string]struct {
 		phases      []phase
 		needsAction bool
@@ -73,6 +78,12 @@ func TestClosingNotice(t *testing.T) {
 		},
 
 		"refused requests": {[]phase{refusals, {seconds: 80}}, true, list + ", then " + verify + "`."},
+		"a scanner came beside a wrong secret": {
+			unsigned("source_refusing", tally.Foreign, tally.Unproven), false, "is over.",
+		},
+		"a scanner came during a silence": {unsigned("source_silent", tally.Foreign), false, "is over."},
+		"a proxy stripped the signatures": {unsigned("source_refusing", tally.Foreign), true, verify + "`."},
+		"unsigned requests had the token": {unsigned("source_refusing", tally.Unsigned, tally.Unproven), true, verify + "`."},
 		"a scanner came before": {
 			[]phase{{seconds: 60, quarantined: []string{"no_signature"}}, sourceFails, {seconds: 80}}, false, "is over.",
 		},
@@ -133,9 +144,9 @@ type uncounted struct {
 	fails *bool
 }
 
-func (s uncounted) Quarantined(ctx context.Context, source int64, from, to time.Time) (int64, int64, error) {
+func (s uncounted) Quarantined(ctx context.Context, source int64, from, to time.Time) (health.Quarantined, error) {
 	if *s.fails {
-		return 0, 0, errLocked
+		return health.Quarantined{}, errLocked
 	}
 	return s.IncidentStore.Quarantined(context.WithoutCancel(ctx), source, from, to)
 }

@@ -25,9 +25,8 @@ type IncidentStore interface {
 	CanNotify(ctx context.Context) error
 	// Spooled counts the messages that were stored from spools since a time, and the requests that still wait there.
 	Spooled(ctx context.Context, since time.Time) (stored, waiting int64, err error)
-	// Quarantined counts the requests that a source has refused in a time, and that are still in the quarantine. refused
-	// doesn't include those that came while it was disabled.
-	Quarantined(ctx context.Context, source int64, from, to time.Time) (refused, whileDisabled int64, err error)
+	// Quarantined counts the requests that a source has refused in a time, and that are still in the quarantine.
+	Quarantined(ctx context.Context, source int64, from, to time.Time) (Quarantined, error)
 	Tidy(ctx context.Context) error
 	Expire(ctx context.Context) error
 }

@@ -27,9 +27,10 @@ type phase struct {
 	isOver       bool // the trouble has ended with the phase before
 	wantCritical bool // at its end, the heartbeat must have stopped
 
-	quarantined []string // the reasons of shop's requests that are refused at the start of the phase
-	disables    bool     // shop, at the start of the phase
-	countFails  bool     // of the quarantine
+	quarantined []string     // the reasons of shop's requests that are refused at the start of the phase
+	counted     []tally.Kind // the tallies that have counted those
+	disables    bool         // shop, at the start of the phase
+	countFails  bool         // of the quarantine
 	unassessed  bool
 }
 
@@ -192,6 +193,10 @@ func play(t *testing.T, phases []phase) []inbox.Notice {
 		}
 		for _, reason := range p.quarantined {
 			f.Exec(t, quarantineRequest, f.SourceID, now, reason)
+		}
+		for _, kind := range p.counted {
+			f.Exec(t, `INSERT INTO tally (source_id, handler_id, kind, total, first_at, last_at) VALUES ($1, 0, $2, 1, $3, $3)`,
+				f.SourceID, string(kind), now)
 		}
 		if p.disables {
 			f.Exec(t, `UPDATE source SET enabled = false WHERE id = $1`, f.SourceID)

@@ -30,6 +30,16 @@ var unverified = map[string]Kind{
 	"timestamp_malformed": Foreign, "method_not_allowed": Foreign,
 }
 
+// ForeignReasons returns the reasons for which a request never looks like the provider's.
+func ForeignReasons() (reasons []string) {
+	for reason, kind := range unverified {
+		if kind == Foreign {
+			reasons = append(reasons, reason)
+		}
+	}
+	return reasons
+}
+
 // KindOf returns how a request counts that wasn't taken for a reason. resembles says whether it has the provider's
 // method and signature header. A reason that isn't known here counts as the loss of one of the provider's requests.
 func KindOf(reason string, resembles bool) Kind {
