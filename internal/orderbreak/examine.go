@@ -136,11 +136,14 @@ func (s *suspect) judge() {
 	isMissing := func(a acceptance) bool { return !a.IsComing && slices.Contains(resend, a.Message) }
 	switch {
 	case resend == nil || s.HasExpired:
-		s.state, s.resend = inOrder, nil
+		s.state = inOrder
+		s.resend = nil
 	case s.IsReported || slices.ContainsFunc(s.latest, isMissing):
-		s.state, s.resend = broken, s.safeToResend(resend)
+		s.state = broken
+		s.resend = s.safeToResend(resend)
 	default:
-		s.state, s.resend = awaited, nil
+		s.state = awaited
+		s.resend = nil
 	}
 }
 
