@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/pressly/goose/v3/lock"
 
+	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/pg"
 )
@@ -71,9 +72,24 @@ func (s session) String() string {
 	return fmt.Sprintf("the session %d (application %q, user %q)", s.PID, s.Application, s.User)
 }
 
+// Causes selects the causes of a wait that are reported.
+type Causes int
+
+// The selections.
+const (
+	AnyCause     Causes = iota // also that the migration is slow by itself, or for an unknown reason
+	OnlyBlockers               // the sessions that keep blocking it
+)
+
+// advice replaces pg.Advice, because the watcher needs no privilege on inboxd's tables.
+var advice = dberr.Advice{
+	Schema: "the server lacks one of PostgreSQL's lists of sessions and locks",
+	Rights: "the role may not read PostgreSQL's lists of sessions and locks",
+}
+
 // Task returns the task that watches a migration on another connection. It says each cause of a wait once.
-func Task(conn pg.Conn, say func(string)) periodic.Task {
-	w := newWatcher(say)
+func Task(conn pg.Conn, causes Causes, say func(string)) periodic.Task {
+	w := newWatcher(causes, say)
 	step := func(ctx context.Context) (time.Duration, error) {
 		rows, _ := conn.Query(ctx, readSessions, lock.DefaultLockID)
 		sessions, err := pgx.CollectRows(rows, pgx.RowToStructByPos[session])
@@ -81,7 +97,7 @@ func Task(conn pg.Conn, say func(string)) periodic.Task {
 			return 0, nil
 		}
 		if err != nil {
-			return w.fail(pg.Explain(err)), nil
+			return w.fail(advice.Wrap(err)), nil
 		}
 		return w.observe(sessions, time.Now()), nil
 	}
@@ -95,16 +111,18 @@ type transaction struct {
 
 // watcher decides what to say about the sessions that it is shown.
 type watcher struct {
-	say       func(string)
-	began     time.Time
-	firstSeen map[transaction]time.Time
-	named     map[int32]bool // the blockers, by process id
-	failures  int
-	saidAny   bool
+	say        func(string)
+	began      time.Time
+	firstSeen  map[transaction]time.Time
+	named      map[int32]bool // the blockers, by process id
+	failures   int
+	maySaySlow bool // that is said at most once, and not after a blocker was named
 }
 
-func newWatcher(say func(string)) *watcher {
-	return &watcher{say: say, firstSeen: make(map[transaction]time.Time), named: make(map[int32]bool)}
+func newWatcher(causes Causes, say func(string)) *watcher {
+	return &watcher{
+		say: say, firstSeen: make(map[transaction]time.Time), named: make(map[int32]bool), maySaySlow: causes == AnyCause,
+	}
 }
 
 // observe returns the pause before the next look.
@@ -134,18 +152,24 @@ func (w *watcher) observe(sessions []session, now time.Time) time.Duration {
 	if slow == "" && now.Sub(w.began) >= slowWhole {
 		slow = "the migration takes long, and no session was found that keeps blocking it"
 	}
-	if slow != "" && !w.saidAny {
-		w.saidAny = true
-		w.say(slow)
+	if slow != "" {
+		w.saySlow(slow)
 	}
 	return lookEvery
 }
 
+func (w *watcher) saySlow(text string) {
+	if w.maySaySlow {
+		w.maySaySlow = false
+		w.say(text)
+	}
+}
+
 // fail says that the sessions can't be read, if that keeps happening. A pooler may have no connection left.
 func (w *watcher) fail(err error) time.Duration {
-	if w.failures++; w.failures >= maxFailures && !w.saidAny {
-		w.saidAny = true
-		w.say("the migration takes long, and a second connection can't find out why; look for a backup or a long " +
+	w.failures++
+	if w.failures >= maxFailures {
+		w.saySlow("the migration takes long, and a second connection can't find out why; look for a backup or a long " +
 			"transaction in pg_stat_activity: " + err.Error())
 	}
 	return time.Second
@@ -165,7 +189,7 @@ func (w *watcher) name(blockers []session) {
 	if table := blockers[0].Table; table != "" {
 		what = "a transaction that uses the table " + table
 	}
-	w.saidAny = true
+	w.maySaySlow = false
 	w.say(fmt.Sprintf("the migration waits for %s, in %s; it goes on by itself when that has ended",
 		what, strings.Join(names, " and ")))
 }

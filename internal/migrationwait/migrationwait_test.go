@@ -37,7 +37,7 @@ func TestWatcher(t *testing.T) {
 		},
 	} {
 		var said []string
-		w := newWatcher(func(text string) { said = append(said, text) })
+		w := newWatcher(AnyCause, func(text string) { said = append(said, text) })
 		for d := time.Duration(0); d < 2*time.Minute; {
 			d += w.observe(c.at(d), time.Unix(0, 0).Add(d))
 		}
@@ -56,11 +56,28 @@ func TestWatcher(t *testing.T) {
 func TestAWatcherWithoutAConnectionClaimsNothing(t *testing.T) {
 	t.Parallel()
 	var said []string
-	w := newWatcher(func(text string) { said = append(said, text) })
+	w := newWatcher(AnyCause, func(text string) { said = append(said, text) })
 	for range 100 {
 		w.fail(errors.New("too many connections"))
 	}
 	if len(said) != 1 || !strings.Contains(said[0], "can't find out why") {
 		t.Errorf("it said %q", said)
+	}
+}
+
+func TestAFirstMigrationReportsOnlyBlockers(t *testing.T) {
+	t.Parallel()
+	var said []string
+	w := newWatcher(OnlyBlockers, func(text string) { said = append(said, text) })
+	for d := time.Duration(0); d < 2*time.Minute; {
+		sessions := []session{{PID: 1}}
+		if d > time.Minute {
+			sessions = append(sessions, session{PID: 2, Blocks: true})
+		}
+		w.fail(errors.New("too many connections"))
+		d += w.observe(sessions, time.Unix(0, 0).Add(d))
+	}
+	if len(said) != 1 || !strings.Contains(said[0], "waits for a transaction, in the session 2") {
+		t.Errorf("it said %q, want only the blocker", said)
 	}
 }

@@ -26,16 +26,28 @@ type upgrade struct {
 // run returns what the operator must know while older instances run.
 func (u upgrade) run(ctx context.Context) (warnings []string, err error) {
 	var before int64
-	if err := u.watch(ctx, func() (err error) { before, err = appliedSchema(ctx, u.url); return err }); err != nil {
+	readSchema := func() (err error) {
+		before, err = appliedSchema(ctx, u.url)
+		return err
+	}
+	if err := u.watch(ctx, migrationwait.AnyCause, readSchema); err != nil {
 		return nil, err
 	}
-	if before == 0 && u.isEmpty != nil {
-		u.isEmpty()
+
+	causes := migrationwait.AnyCause
+	if before == 0 {
+		causes = migrationwait.OnlyBlockers // all migrations run, so they often take long
+		if u.isEmpty != nil {
+			u.isEmpty()
+		}
 	}
+	if err := u.watch(ctx, causes, func() error { return postgres.Migrate(ctx, u.url) }); err != nil {
+		return nil, err
+	}
+
 	changed := sourcekeys.ChangedSince(before)
-	if err := u.watch(ctx, func() error { return postgres.Migrate(ctx, u.url) }); err != nil ||
-		changed == sourcekeys.Plain {
-		return nil, err
+	if changed == sourcekeys.Plain {
+		return nil, nil
 	}
 	catalog, err := u.sheets()
 	if err != nil {
@@ -56,13 +68,13 @@ func (u upgrade) run(ctx context.Context) (warnings []string, err error) {
 
 // watch runs a step, and says what it waits for. The watcher connects only if the step takes long, and has disconnected
 // before the next step.
-func (u upgrade) watch(ctx context.Context, step func() error) error {
+func (u upgrade) watch(ctx context.Context, causes migrationwait.Causes, step func() error) error {
 	db, err := postgres.Open(ctx, u.url, 1)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	defer periodic.Start(ctx, zerolog.Nop(), migrationwait.Task(db.Pool(), u.say))()
+	defer periodic.Start(ctx, zerolog.Nop(), migrationwait.Task(db.Pool(), causes, u.say))()
 	return step()
 }
 
