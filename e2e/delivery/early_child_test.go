@@ -185,6 +185,9 @@ func TestResumeRetriesFirst(t *testing.T) {
 	if !strings.Contains(out+notes, "1 delivered") || strings.Contains(notes, "Old events can overwrite") {
 		t.Errorf("the command prints %q and %q, want a delivered event and no warning", out, notes)
 	}
+	if !strings.Contains(notes, "app stays paused until that job has ended") {
+		t.Errorf("the command prints %q, which doesn't explain its wait", notes)
+	}
 	awaitDone(t, w, 2)
 	if last := w.Count(t, `SELECT id FROM outcome ORDER BY finished_at DESC LIMIT 1`); last != 2 {
 		t.Errorf("the app has accepted message %d last, want 2", last)

@@ -82,6 +82,8 @@ func (cmd *handlerCommand) retryWhilePaused(
 	if err != nil {
 		return nil
 	}
+	fmt.Fprintf(c.Err, "%s stays paused until that job has ended, for up to %s, so that its order is kept.\n",
+		cmd.Name, longestHeadStart)
 	ctx, cancel := context.WithTimeout(ctx, longestHeadStart)
 	defer cancel()
 	read := messages.JobReader(ctx, api, job.ID)
