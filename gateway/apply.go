@@ -39,6 +39,7 @@ func (g *Gateway) Apply(ctx context.Context, actor string, request client.ApplyR
 		refusal, err := convert[client.Problem](problem)
 		return client.Applied{}, cmp.Or[error](err, &client.Error{Problem: refusal})
 	}
+	g.applyChange(ctx) // an instance that already runs would answer 404 for a new source
 	return convert[client.Applied](applied)
 }
 

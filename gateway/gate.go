@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,10 +28,13 @@ const (
 
 	othersEvery   = time.Second
 	othersTimeout = 3 * time.Second
+
+	startPoll = 50 * time.Millisecond // of a request that waits in afterStart
 )
 
 // beginBehindGate prepares the answers that need no database, and leaves the rest of the start until the gate opens.
 func (g *Gateway) beginBehindGate(ctx context.Context) {
+	g.starting.Store(true)
 	g.components = append(g.components, g.finishStart)
 	if g.spool == nil {
 		g.cfg.Log.Warn().Msg("requests get 503 until --migrate and --apply have ended")
@@ -51,11 +55,13 @@ func (g *Gateway) beginBehindGate(ctx context.Context) {
 
 // finishStart reads the database when the gate opens.
 func (g *Gateway) finishStart(ctx context.Context) error {
+	defer g.starting.Store(false)
 	stop := periodic.Start(startgate.WithPass(ctx), zerolog.Nop(), periodic.Task{
 		Name: "other_instances", Every: othersEvery, Timeout: othersTimeout, Do: g.watchOthers,
 	})
 	opened := g.gate.Await(ctx)
-	if stop(); !opened {
+	stop()
+	if !opened {
 		return nil
 	}
 	g.otherReceives.Store(false)
@@ -65,6 +71,31 @@ func (g *Gateway) finishStart(ctx context.Context) error {
 	}
 	g.cfg.Log.Info().Msg("this instance now uses the database")
 	return g.readDatabase(ctx)
+}
+
+// afterStart lets requests wait for finishStart, because a script sends its first command as soon as /readyz passes.
+// They get their 503 at once if the database is down. A request without credentials needs no database, and inboxd's
+// commands begin with one.
+func (g *Gateway) afterStart(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		hasCredentials := r.Header.Get("Authorization") != "" || r.Header.Get("Cookie") != ""
+		if hasCredentials && g.starting.Load() {
+			ctx, cancel := context.WithTimeout(r.Context(), startgate.APIPatience)
+			g.awaitStart(ctx)
+			cancel()
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+func (g *Gateway) awaitStart(ctx context.Context) {
+	for g.starting.Load() {
+		err := g.readiness.ready(ctx)
+		databaseWorks := err == nil || errors.Is(err, startgate.ErrClosed)
+		if !databaseWorks || !periodic.Sleep(ctx, startPoll) {
+			return
+		}
+	}
 }
 
 // watchOthers notes whether another instance is storing webhooks. This one then isn't ready despite its spool.

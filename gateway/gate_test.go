@@ -1,11 +1,15 @@
 package gateway
 
 import (
+	"context"
+	"encoding/json"
 	"errors"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/inboxd/inboxd/client"
+	"github.com/inboxd/inboxd/internal/lib/loopback"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/postgres"
@@ -59,5 +63,40 @@ func TestWaitDoesNotHideAnOutage(t *testing.T) {
 	}
 	if !check.since.IsZero() {
 		t.Errorf("the wait still counts from %v", check.since)
+	}
+}
+
+// TestApplyLoadsItsSources: the gate opens right after the apply, and the next webhook may be for a new source.
+func TestApplyLoadsItsSources(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t, pgtest.New(t).URL)
+	source := json.RawMessage(`{"name": "later", "provider": "github", "secrets": ["***"]}`)
+	request := client.ApplyRequest{Owner: "file", Sources: []json.RawMessage{source}}
+	if _, err := g.Apply(t.Context(), "test", request); err != nil {
+		t.Fatal(err)
+	}
+	if sources := g.snapshots.Current().Sources; len(sources) != 1 {
+		t.Errorf("the instance knows %d sources, want the one that it has created", len(sources))
+	}
+}
+
+func TestTheAPIDoesNotWaitForADatabaseThatIsDown(t *testing.T) {
+	t.Parallel()
+	nobody, err := loopback.Free()
+	if err != nil {
+		t.Fatal(err)
+	}
+	g, err := New(startgate.With(t.Context(), startgate.New()), newConfig(t, "postgres://"+nobody.String()+"/inboxd"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer g.Close()
+	g.starting.Store(true)
+
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	g.awaitStart(ctx)
+	if ctx.Err() != nil {
+		t.Error("the request has waited for as long as it could")
 	}
 }

@@ -78,6 +78,7 @@ type Gateway struct {
 	active    atomic.Bool // the database is known not to be a held copy; it is never reset
 
 	gate          *startgate.Gate // nil unless inboxd serve migrates or applies a file
+	starting      atomic.Bool     // it has begun behind the gate, and hasn't read the database yet
 	otherReceives atomic.Bool     // see watchOthers
 
 	scrapeTokens *scrapeTokens

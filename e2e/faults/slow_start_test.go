@@ -5,6 +5,7 @@ package faults_test
 import (
 	"context"
 	"net/http"
+	"net/http/httptrace"
 	"strings"
 	"sync"
 	"testing"
@@ -37,6 +38,23 @@ func (w *spoolWorld) lockTable(t *testing.T, table, mode string) (unlock func())
 	return unlock
 }
 
+// getInBackground sends a request to the API. sent is closed when the request has been written.
+func getInBackground(t *testing.T, i *rig.Instance, path string) (sent <-chan struct{}, answered <-chan error) {
+	t.Helper()
+	wrote := make(chan struct{})
+	result := make(chan error, 1)
+	notify := sync.OnceFunc(func() { close(wrote) })
+	ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{
+		WroteRequest: func(httptrace.WroteRequestInfo) { notify() },
+	})
+	go func() {
+		defer notify()
+		_, err := rig.Operators{URL: i.Admin, Token: i.Token}.Call(ctx, http.MethodGet, path, nil, nil)
+		result <- err
+	}()
+	return wrote, result
+}
+
 // TestSlowApplyHoldsMessagesBack: the schema is current, so only the gate keeps the instance from storing a message
 // before the file has created its handler.
 func TestSlowApplyHoldsMessagesBack(t *testing.T) {
@@ -57,7 +75,13 @@ handlers: [{name: books, url: "`+app.URL+`", sources: [shop]}]`)
 	if n := w.Count(t, `SELECT count(*) FROM inbox_message`); n != 0 {
 		t.Errorf("%d messages were stored before the file was applied", n)
 	}
+	sent, answered := getInBackground(t, i, "/sources/later")
+	<-sent
+	mustSpool(t, i, "shop", "m1", "{}")
 	unlock()
+	if err := <-answered; err != nil {
+		t.Errorf("the API hasn't waited for the file: %v", err)
+	}
 	rig.Eventually(t, "the file's handler gets the message", func() bool { return app.Distinct() == 1 })
 	if strings.Contains(log.String(), "a background task has failed") {
 		t.Errorf("the wait was logged as a failure:\n%s", log)
@@ -76,7 +100,10 @@ func TestWaitingInstanceLetsOthersWork(t *testing.T) {
 	unlock := w.lockTable(t, "goose_db_version", "ACCESS EXCLUSIVE")
 
 	i, log := w.serve(t, w.URL, "--secret-keys", rig.SecretKeys, "--migrate")
-	awaitStatus(t, i, "/readyz", http.StatusServiceUnavailable)
+	rig.Eventually(t, "/readyz fails with the reason", func() bool {
+		status, text := rig.Get(t, i.Public+"/readyz")
+		return status == http.StatusServiceUnavailable && strings.Contains(text, "--migrate")
+	})
 	mustSpool(t, i, "shop", "m1", "{}")
 	rig.Eventually(t, "the old instance takes in the request, and knows that the spool is in use", func() bool {
 		return w.Count(t, `SELECT count(*) FROM inbox_key, spool WHERE message_id = 'm1' AND used_at IS NOT NULL`) == 1

@@ -36,6 +36,11 @@ func newBlockedUpgrade(t *testing.T, statement string) *blockedUpgrade {
 	w := rig.NewWorld(t)
 	rig.RestoreDump(t, w.URL, dump87)
 	w.Exec(t, `UPDATE handler SET paused = true`)
+	return block(t, w, statement)
+}
+
+func block(t *testing.T, w *rig.World, statement string) *blockedUpgrade {
+	t.Helper()
 	tx, err := w.Pool.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -145,16 +150,12 @@ func TestUpgradeWithANewSpool(t *testing.T) {
 	})
 }
 
-// TestMigrationFailsAfterWaiting has no spool. The blocker adds the column that migration 90 wants to add.
+// TestMigrationFailsAfterWaiting: the blocker adds the column that migration 90 wants to add.
 func TestMigrationFailsAfterWaiting(t *testing.T) {
 	t.Parallel()
 	u := newBlockedUpgrade(t, `ALTER TABLE delivery ADD COLUMN excused boolean`)
-	i, serve := u.serve(t)
-	rig.PostOne(t, i, "m1", http.StatusServiceUnavailable)
-	if status, text := rig.Get(t, i.Public+"/readyz"); status != http.StatusServiceUnavailable ||
-		!strings.Contains(text, "--migrate") {
-		t.Errorf("/readyz answers %d %q, want 503 with the reason", status, text)
-	}
+	i, serve := u.serve(t, "--spool", "file://"+t.TempDir())
+	rig.PostOne(t, i, "m1", http.StatusServiceUnavailable) // the source is unknown
 	i.Token = u.Token
 	i.Expect(t, 1, "doctor", "until --migrate and --apply have ended")
 
@@ -163,5 +164,49 @@ func TestMigrationFailsAfterWaiting(t *testing.T) {
 	}
 	if <-serve.ended; serve.status != 1 || !strings.Contains(serve.output.String(), "apply migration 90") {
 		t.Errorf("serve ended with %d, want 1 and the migration's error", serve.status)
+	}
+}
+
+// TestWebhooksWaitWithoutASpool: GitHub and WooCommerce never resend after a 503.
+func TestWebhooksWaitWithoutASpool(t *testing.T) {
+	t.Parallel()
+	w := rig.NewWorld(t)
+	first := w.Start(t)
+	rig.RegisterShop(t, first)
+	_ = first.Stop()
+	u := block(t, w, `LOCK TABLE goose_db_version`)
+	at := rig.FreeAddresses(t, 2)
+	serve := u.start(t, "serve", "--migrate", "--listen", at[0], "--admin-listen", at[1], "--drain-delay=0s",
+		"--secret-keys", rig.SecretKeys, "--commit-timeout=1m")
+	rig.Eventually(t, "serve names the blocker", func() bool { return u.timesNamed(serve) > 0 })
+
+	answered := make(chan int, 1)
+	go func() {
+		status, _, _ := rig.PostShop(t.Context(), http.DefaultClient, "http://"+at[0], "m1", []byte("{}"))
+		answered <- status
+	}()
+	up := u.start(t, "migrate", "up") // by the time that it names the blocker, an instance with a spool would answer
+	rig.Eventually(t, "migrate up names the blocker", func() bool { return u.timesNamed(up) > 0 })
+	if err := u.blocker.Rollback(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if status := <-answered; status != http.StatusOK {
+		t.Errorf("the webhook got %d, want 200 after the migration", status)
+	}
+}
+
+// TestHiddenSessionsAreNamedAsTheCause runs as a built-in role that is no superuser.
+func TestHiddenSessionsAreNamedAsTheCause(t *testing.T) {
+	t.Parallel()
+	w := rig.NewWorld(t)
+	w.Exec(t, `REVOKE SELECT ON pg_stat_activity FROM PUBLIC; GRANT SELECT ON goose_db_version TO PUBLIC`)
+	u := block(t, w, `LOCK TABLE goose_db_version`)
+	u.URL += "&role=pg_signal_backend"
+	up := u.start(t, "migrate", "up")
+	rig.Eventually(t, "migrate up reports its wait", func() bool {
+		return strings.Contains(up.output.String(), "can't find out why")
+	})
+	if said := up.output.String(); !strings.Contains(said, "may not read PostgreSQL's lists of sessions") {
+		t.Errorf("migrate up names a wrong cause: %s", said)
 	}
 }

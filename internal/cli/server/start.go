@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,14 +18,13 @@ import (
 )
 
 const (
-	// stepPatience is how long requests wait for the migration, and then for --apply. After that the instance answers
-	// them without the database.
+	// stepPatience is how long webhooks wait for the migration, and then for --apply, before they go to the spool.
 	stepPatience    = 3 * time.Second
 	writableTimeout = 3 * time.Second
 )
 
-// start does the work of --migrate and --apply, and runs the instance. If that work can't end soon, the instance
-// already runs meanwhile, behind its closed gate.
+// start does the work of --migrate and --apply, and runs the instance. If that work can't end soon, an instance with a
+// spool already runs meanwhile, behind its closed gate.
 type start struct {
 	cmd     *ServeCommand
 	gateway *gateway.Gateway
@@ -106,19 +106,30 @@ func (s *start) runSteps(ctx context.Context) error {
 		return nil
 	}
 	if !s.isEmpty {
-		defer time.AfterFunc(stepPatience, s.serve).Stop()
+		stop := s.serveIfSlow()
+		defer stop()
 	}
 	return s.apply(ctx)
 }
 
+// serveIfSlow lets the instance run after stepPatience, unless stop is called first, which then returns true. An
+// instance that can't spool keeps its requests waiting instead, because some providers never resend after a 503.
+func (s *start) serveIfSlow() (stop func() bool) {
+	canSpool := s.cmd.Spool != "" && slices.Contains(s.cmd.Roles, "ingest")
+	if !canSpool {
+		return func() bool { return true }
+	}
+	return time.AfterFunc(stepPatience, s.serve).Stop
+}
+
 func (s *start) migrate(ctx context.Context) error {
-	impatient := time.AfterFunc(stepPatience, s.serve)
-	defer impatient.Stop()
+	stop := s.serveIfSlow()
+	defer stop()
 	warnings, err := upgrade{
 		url: s.cmd.DatabaseURL, sheets: s.cmd.Catalog, say: func(wait string) { s.log.Warn().Msg(wait) },
 		// An empty database has no source whose webhooks could be accepted. Its migrations often take some seconds, and a
 		// script that sets it up expects its first request to wait for them.
-		isEmpty: func() { s.isEmpty = impatient.Stop() },
+		isEmpty: func() { s.isEmpty = stop() },
 	}.run(ctx)
 	for _, warning := range warnings {
 		s.log.Warn().Msg(warning)

@@ -19,6 +19,7 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/lib/shell"
+	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -38,6 +39,9 @@ type DoctorCommand struct {
 
 // checkTimeout limits each step separately, so that later steps still run if a firewall drops packets.
 const checkTimeout = 15 * time.Second
+
+// findingsTimeout outlasts the wait of an instance that is migrating, whose answer then names that cause.
+const findingsTimeout = startgate.APIPatience + 3*time.Second
 
 // Run prints the findings.
 func (cmd *DoctorCommand) Run(ctx context.Context, c *cli.IO) error {
@@ -98,7 +102,7 @@ func (cmd *DoctorCommand) fetchFindings(ctx context.Context) (client.FindingList
 	if err != nil {
 		return client.FindingList{}, err
 	}
-	asking, cancel := context.WithTimeout(ctx, checkTimeout)
+	asking, cancel := context.WithTimeout(ctx, findingsTimeout)
 	defer cancel()
 	found, err := client.Read[client.FindingList](api.ListFindings(asking))
 	if err == nil && cmd.Production {

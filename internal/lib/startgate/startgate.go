@@ -7,6 +7,7 @@ package startgate
 import (
 	"context"
 	"sync"
+	"time"
 
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
@@ -17,6 +18,10 @@ import (
 var ErrClosed error = skipped{
 	dberr.New("this instance doesn't use the database until --migrate and --apply have ended; see its log"),
 }
+
+// APIPatience is how long a request of the API waits for a closed gate. The server must read the request's body
+// afterwards, within 30 s of its arrival.
+const APIPatience = 20 * time.Second
 
 type skipped struct{ error }
 

@@ -71,7 +71,7 @@ spec:
             - {name: public, containerPort: 8080}
             {{- end }}
             - {name: admin, containerPort: 8081}
-          # Every role has the operators' listener. With --apply, it answers only once the database is reachable.
+          # Every role has the operators' listener. With --apply and no spool, it answers only after the apply.
           startupProbe:
             httpGet: {path: /healthz, port: admin, scheme: {{ $scheme }}}
             periodSeconds: 2
