@@ -294,6 +294,9 @@ func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObje
 // mayBeAppCheck reports whether apps answer a request that fails one of their checks in this way. Some redirect, some
 // raise an exception, and some say so in the body of a 200. The other errors mean that the app is busy or down.
 func mayBeAppCheck(r *inbox.Result) bool {
+	if r.Class == inbox.ClassConnection { // a firewall's challenge has a status too
+		return false
+	}
 	status := r.ResponseStatus
 	if status == http.StatusOK {
 		return r.Rejected()

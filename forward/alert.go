@@ -201,6 +201,10 @@ func (a *alertAttempt) post(ctx, limited context.Context, body []byte) error {
 		return errInResult
 	}
 	defer resp.Body.Close()
+	if firewall := challenger(resp); firewall != "" {
+		judgeChallenge(firewall, resp.StatusCode, r)
+		return errInResult
+	}
 	p.auth.tokens.answered(token, resp.StatusCode)
 	text := drain(resp, maxStoredAnswer)
 	answer := a.webhook.Judge(resp.StatusCode, resp.Header, text, cfg.Clock())

@@ -204,6 +204,10 @@ func (t *httpTarget) exchange(
 		return
 	}
 	defer resp.Body.Close()
+	if firewall := challenger(resp); firewall != "" { // its page may quote the URL, and says nothing about the event
+		judgeChallenge(firewall, resp.StatusCode, r)
+		return
+	}
 	if accepts(resp) {
 		upload.await(limited, h.Timeout-time.Since(started))
 		if ctx.Err() != nil && !upload.complete() { // the handler may still be reading, and would lose the message

@@ -121,7 +121,7 @@ type Class string
 const (
 	ClassStatus       Class = "status"        // the response status was not 2xx, or check_answer refused a 200
 	ClassTimeout      Class = "timeout"       // no response within the handler's timeout
-	ClassConnection   Class = "connection"    // the connection failed or was lost
+	ClassConnection   Class = "connection"    // the connection failed or was lost, or a firewall sent a challenge
 	ClassTLS          Class = "tls"           // the handler's certificate was rejected
 	ClassRefused      Class = "refused"       // the egress rules don't allow the address
 	ClassRedirect     Class = "redirect"      // a 3xx response; redirects are not followed
