@@ -50,7 +50,7 @@ WITH free AS MATERIALIZED (
     SET status = CASE WHEN ` + mustPark + ` THEN 'MANUAL_REQUIRED'
                       WHEN d.resume_at IS NULL THEN 'PENDING' ELSE 'FAILED' END,
         next_retry_time = CASE WHEN ` + mustPark + ` THEN 'infinity'
-                               WHEN d.claim_seq = 0 THEN greatest(now(), f.spaced_until, d.not_before)
+                               WHEN d.claim_seq = 0 THEN greatest(now(), f.spaced_until, ` + delayEnd + `)
                                ELSE greatest(now(), f.spaced_until, d.resume_at) END,
         resume_at = NULL,
         claim_seq = CASE WHEN ` + mustPark + ` THEN nextval('claim_fence') ELSE d.claim_seq END

@@ -21,13 +21,22 @@ import (
 var longestLease = (&inbox.Handler{Timeout: 10 * time.Minute}).Lease()
 
 const (
+	// latestNow is the latest time that may have been the present when it was stored.
+	latestNow = `now() + ` + pg.ClockSlack
+
+	// delayEnd is the end of the delay of a delivery d. It is NULL if that was counted from a future time.
+	delayEnd = `CASE WHEN d.received_at <= ` + latestNow + ` THEN d.not_before END`
+
+	// expiredProbe ends the series of a delivery d that is a probe, as expireProbes does.
+	expiredProbe = `CASE WHEN d.probe_until IS NOT NULL THEN 'epoch'::timestamptz END`
+
 	// resetFutureClaims gives claims with a future time a fresh lease. It doesn't release them, because their processors
 	// may still be working.
 	resetFutureClaims = `
 WITH ahead AS (
     SELECT id, handler_id FROM delivery
     WHERE status = 'PROCESSING' AND lease_until > now()
-      AND (claimed_at > now() + ` + pg.ClockSlack + ` OR lease_until > now() + @longest::interval)
+      AND (claimed_at > ` + latestNow + ` OR lease_until > now() + @longest::interval)
     ORDER BY lease_until DESC LIMIT @page
     FOR UPDATE SKIP LOCKED
 )
@@ -35,10 +44,7 @@ UPDATE delivery AS d SET claimed_at = least(d.claimed_at, now()), lease_until = 
 FROM ahead AS a JOIN handler AS h ON h.id = a.handler_id
 WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])`
 
-	// anyFutureResult reports whether any result was recorded with a future time.
-	anyFutureResult = `
-SELECT EXISTS (SELECT FROM outcome WHERE finished_at > now() + ` + pg.ClockSlack + `)
-    OR EXISTS (SELECT FROM attempt WHERE finished_at > now() + ` + pg.ClockSlack + `)`
+	anyFutureOutcome = `SELECT EXISTS (SELECT FROM outcome WHERE finished_at > ` + latestNow + `)`
 
 	// ResetFuturePending makes PENDING deliveries with a future time due now, unless they wait for their delay or for
 	// an older state. It also ends a spacing that is longer than any can be, even before a FAILED delivery. If the lane
@@ -57,14 +63,14 @@ WITH ahead AS MATERIALIZED (
     CROSS JOIN LATERAL (
         SELECT id, handler_id, status, received_at, not_before, next_retry_time, state_key, source_id, ordering_key
         FROM delivery
-        WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED') AND next_retry_time > now() + ` + pg.ClockSlack + `
+        WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED') AND next_retry_time > ` + latestNow + `
         ORDER BY next_retry_time DESC, id DESC LIMIT `
 	makeDue = `
     ) AS d
     WHERE CASE WHEN d.ordering_key IS NOT NULL AND d.next_retry_time = ` + pg.SpacedUntil + `
           THEN d.next_retry_time > ` + latestSpacing + `
           ELSE d.status = 'PENDING'
-           AND (d.next_retry_time <= d.not_before AND d.received_at <= now() + ` + pg.ClockSlack + `) IS NOT TRUE
+           AND (d.next_retry_time <= d.not_before AND d.received_at <= ` + latestNow + `) IS NOT TRUE
            AND (d.state_key IS NULL OR d.next_retry_time > now() + ` + stateWaitSQL + ` + ` + pg.ClockSlack + `) END
 ), unspaced AS (
     UPDATE lane SET spaced_until = NULL
@@ -76,34 +82,29 @@ WITH ahead AS MATERIALIZED (
             LIMIT 1 FOR UPDATE SKIP LOCKED
         ) AS l))
 )
-UPDATE delivery AS d SET next_retry_time = now()
+UPDATE delivery AS d
+SET next_retry_time = now(), not_before = ` + delayEnd + `, probe_until = ` + expiredProbe + `
 FROM ahead AS a WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])
   AND d.status || '' = a.status`
 
 	latestSpacing = `now() + ` + maxSpacingSQL + ` + ` + pg.ClockSlack
 
-	// resetFutureFailed restarts the backoff of deliveries whose failure was recorded with a future time. It finds them
-	// in the table attempt, which is never updated, so it skips the failures up to @reset_until.
-	resetFutureFailed = `
-WITH ahead AS MATERIALIZED (
-    SELECT id, handler_id, max(finished_at) AS at
-    FROM (SELECT id, handler_id, finished_at FROM attempt
-          WHERE finished_at > now() + ` + pg.ClockSlack + ` AND finished_at > @reset_until ORDER BY finished_at) AS a
-    GROUP BY id, handler_id
-), rescheduled AS (
-    UPDATE delivery AS d SET next_retry_time = now() + (d.next_retry_time - a.at)
-    FROM ahead AS a
-    WHERE d.id = ANY (ARRAY [a.id]) AND d.handler_id = ANY (ARRAY [a.handler_id])
-      AND d.status || '' = 'FAILED' AND d.next_retry_time >= a.at
-)
-SELECT coalesce(max(at), @reset_until) FROM ahead`
-
 	resetFutureBreakers = `
-UPDATE breaker SET seen_at = now(), opened_at = least(opened_at, now()) WHERE seen_at > now() + ` + pg.ClockSlack
+UPDATE breaker SET seen_at = now(), opened_at = least(opened_at, now()) WHERE seen_at > ` + latestNow
 
 	resetFutureTraffic = `
 UPDATE source_traffic SET minute = date_trunc('minute', now()), accepted_at = least(accepted_at, now())
-WHERE minute > now() + ` + pg.ClockSlack + ` OR accepted_at > now() + ` + pg.ClockSlack
+WHERE minute > ` + latestNow + ` OR accepted_at > ` + latestNow
+
+	// resetFutureActivity keeps a success from counting as recent for hours, which would hide that the handler fails.
+	resetFutureActivity = `
+UPDATE handler_activity
+SET attempted_at = least(attempted_at, now()),
+    done_at = CASE WHEN done_at > now() THEN now() ELSE done_at END,
+    failed_at = CASE WHEN failed_at > now() THEN now() ELSE failed_at END
+WHERE handler_id = ANY (ARRAY (
+    SELECT handler_id FROM handler_activity WHERE greatest(attempted_at, done_at, failed_at) > ` + latestNow + `
+    FOR UPDATE SKIP LOCKED))`
 )
 
 // resetPage is the maximum number of claims that one call to resetFutureTimes resets.
@@ -113,32 +114,44 @@ const resetPage = 10_000
 func (s *Store) resetFutureTimes(ctx context.Context) error {
 	s.expiry.mu.Lock()
 	defer s.expiry.mu.Unlock()
-	resetUntil, ahead := s.expiry.resetUntil, false
-	err := pg.KeepPlans(ctx, s.Pool, func(batch *pgx.Batch) {
-		batch.Queue(indexOnlySettings)
-		batch.Queue(resetFutureClaims, pgx.StrictNamedArgs{
-			"longest": longestLease, "margin": (&inbox.Handler{}).Lease(), "page": resetPage,
-		})
-		batch.Queue(anyFutureResult).QueryRow(func(row pgx.Row) error { return row.Scan(&ahead) })
-		batch.Queue(ResetFuturePending).Exec(func(tag pgconn.CommandTag) error {
-			ahead = ahead || tag.RowsAffected() > 0
-			return nil
-		})
-		batch.Queue(resetFutureFailed, pgx.StrictNamedArgs{"reset_until": resetUntil}).QueryRow(func(row pgx.Row) error {
-			return row.Scan(&resetUntil)
-		})
-		batch.Queue(resetFutureBreakers)
-		batch.Queue(resetFutureTraffic)
-	})
-	if err == nil && ahead {
+	wasAhead, failures, err := s.resetFirstFutureTimes(ctx)
+	if err == nil && wasAhead {
 		err = pg.KeepPlans(ctx, s.Pool, func(batch *pgx.Batch) {
 			batch.Queue(indexOnlySettings)
 			batch.Queue(resetAllFuturePending)
 		})
 	}
+
+	if err == nil && failures != s.expiry.failuresReset {
+		var done bool
+		done, err = s.restartFutureFailed(ctx)
+		if done {
+			s.expiry.failuresReset = failures
+		}
+	}
 	if err != nil {
 		return fmt.Errorf("reset times that are in the future: %w", pg.MapError(err))
 	}
-	s.expiry.resetUntil = resetUntil
 	return nil
+}
+
+// resetFirstFutureTimes resets what is cheap to find. It reports whether there is a sign that the clock was ahead, and
+// how many failed attempts have a future time.
+func (s *Store) resetFirstFutureTimes(ctx context.Context) (wasAhead bool, failures int64, err error) {
+	err = pg.KeepPlans(ctx, s.Pool, func(batch *pgx.Batch) {
+		batch.Queue(indexOnlySettings)
+		batch.Queue(resetFutureClaims, pgx.StrictNamedArgs{
+			"longest": longestLease, "margin": (&inbox.Handler{}).Lease(), "page": resetPage,
+		})
+		batch.Queue(anyFutureOutcome).QueryRow(func(row pgx.Row) error { return row.Scan(&wasAhead) })
+		batch.Queue(countFutureFailures).QueryRow(func(row pgx.Row) error { return row.Scan(&failures) })
+		batch.Queue(ResetFuturePending).Exec(func(tag pgconn.CommandTag) error {
+			wasAhead = wasAhead || tag.RowsAffected() > 0
+			return nil
+		})
+		batch.Queue(resetFutureBreakers)
+		batch.Queue(resetFutureTraffic)
+		batch.Queue(resetFutureActivity)
+	})
+	return wasAhead || failures > 0, failures, err
 }

@@ -1,6 +1,8 @@
 package delivery_test
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -53,9 +55,24 @@ UPDATE delivery SET received_at = @ahead, next_retry_time = @ahead WHERE status 
 		{
 			"a retry", `
 WITH failure AS (UPDATE attempt SET finished_at = @ahead)
-UPDATE delivery SET next_retry_time = @ahead + interval '1 min' WHERE status = 'FAILED'`,
-			holds(`delivery WHERE status = 'FAILED'
-AND next_retry_time BETWEEN now() + interval '1 s' AND now() + interval '1 min'`),
+UPDATE delivery SET next_retry_time = @ahead + interval '1 min', first_failed_at = @ahead, last_failed_at = @ahead
+WHERE status = 'FAILED'`,
+			holds(`delivery WHERE status = 'FAILED' AND greatest(next_retry_time, first_failed_at, last_failed_at) <= now()`),
+		},
+		{
+			"a wait that the handler has asked for", `
+WITH failure AS (UPDATE attempt SET finished_at = @ahead)
+UPDATE delivery SET next_retry_time = @ahead + interval '30 min', asked_until = @ahead + interval '30 min',
+                    first_failed_at = @ahead, last_failed_at = @ahead
+WHERE status = 'FAILED'`,
+			holds(`delivery WHERE next_retry_time = asked_until AND asked_until = last_failed_at + interval '30 min'
+AND last_failed_at <= now()`),
+		},
+		{
+			"a handler's latest success", `
+INSERT INTO handler_activity (handler_id, attempted_at, done_at, recent, unanswered)
+SELECT id, now(), @ahead, '', false FROM handler ON CONFLICT (handler_id) DO UPDATE SET done_at = excluded.done_at`,
+			holds(`handler_activity WHERE done_at <= now()`),
 		},
 		{
 			"a breaker of an instance that is gone", `
@@ -120,4 +137,124 @@ VALUES ('retry', '{}', 10, 'ann', '', '', 0, 0, 0, 0, @ahead, @ahead + interval 
 			}
 		})
 	}
+}
+
+// storedTimes has each column of time in the tables delivery and lane. Its value is "" if the leader resets it, and
+// otherwise says why a future time does no harm there.
+var storedTimes = map[string]string{
+	"delivery.asked_until":     "",
+	"delivery.claimed_at":      "",
+	"delivery.event_at":        "it is the provider's",
+	"delivery.first_failed_at": "",
+	"delivery.last_failed_at":  "",
+	"delivery.lease_until":     "",
+	"delivery.next_retry_time": "",
+	"delivery.not_before":      "it is ignored if received_at is in the future",
+	"delivery.probe_until":     "",
+	"delivery.received_at":     "it finds the message; states that have a future one are compared by their numbers",
+	"delivery.replayed_at":     "nothing waits for it",
+	"delivery.resume_at":       "",
+	"lane.review_at":           "",
+	"lane.spaced_until":        "",
+	"lane.turn_order":          "only 0.4.1 sets it",
+}
+
+func TestTheResetKnowsEveryTime(t *testing.T) {
+	t.Parallel()
+	got := storetest.New(t).Texts(t, `
+SELECT table_name || '.' || column_name FROM information_schema.columns
+WHERE table_schema = current_schema AND table_name IN ('delivery', 'lane') AND data_type LIKE 'timestamp%'`)
+	slices.Sort(got)
+	if want := slices.Sorted(maps.Keys(storedTimes)); !slices.Equal(got, want) {
+		t.Errorf("the columns of time are %v, but future_times.go was written for %v", got, want)
+	}
+}
+
+// putAhead changes the stored times as if the clock had been eight hours ahead until now.
+func putAhead(t *testing.T, f *storetest.Fixture) {
+	t.Helper()
+	changes := map[string][]string{"attempt": {"finished_at = finished_at + interval '8 h'"}}
+	for name := range storedTimes {
+		table, column, _ := strings.Cut(name, ".")
+		if column != "event_at" {
+			changes[table] = append(changes[table], column+" = "+column+" + interval '8 h'")
+		}
+	}
+	for table, list := range changes {
+		f.Exec(t, `UPDATE `+table+` SET `+strings.Join(list, ", "))
+	}
+}
+
+// TestKeysGoOnAfterTheClockWasAhead: each new message has its key planned again, from the times of the failures.
+func TestKeysGoOnAfterTheClockWasAhead(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		outage  int
+		lasting time.Duration
+	}{
+		"one rejection":           {500, 0},
+		"rejections for a minute": {500, time.Minute},
+		"a proxy's 502":           {502, 20 * time.Second},
+		"refused connections":     {-1, time.Minute},
+		"429":                     {429, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newPassingApp(t)
+			a.outage = test.outage
+			a.send("a1 b1 -1 a2 b2")
+			a.wait(test.lasting)
+			putAhead(t, a.Fixture)
+			a.outage = 0
+			a.send("a3 b3")
+
+			a.MustReclaim(t)
+			for name, harmless := range storedTimes {
+				table, column, _ := strings.Cut(name, ".")
+				ahead := a.Value(t, `SELECT count(*) FROM `+table+` WHERE isfinite(`+column+`)
+AND `+column+` > now() + interval '4 h'`)
+				if ahead > 0 && harmless == "" {
+					t.Errorf("%s is still ahead in %d rows", name, ahead)
+				}
+			}
+			a.Exec(t, `UPDATE delivery SET received_at = received_at - interval '8 h' WHERE received_at > now()`)
+			a.send("a4 b4")
+			a.wait(10 * time.Second)
+			a.want("-1 a1 a2 a3 a4 b1 b2 b3 b4")
+		})
+	}
+}
+
+func TestADelayFromAFutureTimeHoldsNoKey(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.KeepOrder(t, inbox.WhenParkedSkip)
+	for _, name := range []string{"first", "second"} {
+		m := f.Ordered(name, "a")
+		m.Routes[0].Delay = time.Minute
+		f.MustInsert(t, m)
+	}
+	putAhead(t, f.Fixture)
+
+	f.MustReclaim(t)
+	for _, name := range []string{"first", "second"} {
+		claims := f.MustClaim(t, 1)
+		if len(claims) != 1 {
+			t.Fatalf("the %s message still waits", name)
+		}
+		f.MustRecord(t, storetest.Done(claims[0]))
+	}
+}
+
+// TestAStateFromTheFutureSupersedesNoLaterOne is about states without an event time.
+func TestAStateFromTheFutureSupersedesNoLaterOne(t *testing.T) {
+	t.Parallel()
+	f := newLatestFixture(t)
+	f.MustInsert(t, f.latest("accepted", "a", 0, 0, false))
+	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
+	f.MustInsert(t, f.latest("waiting", "b", 0, 0, false))
+	putAhead(t, f.Fixture)
+	f.Exec(t, `UPDATE latest_state SET received_at = received_at + interval '8 h'`)
+
+	f.MustInsert(t, f.latest("later a", "a", 0, 0, false), f.latest("later b", "b", 0, 0, false))
+	f.wantUnfinished(t, "later a", "later b")
 }

@@ -18,13 +18,15 @@ const (
 
 	// isOutdated compares states as supersede_rules.go does.
 	isOutdated = `d.state_key IS NOT NULL AND (
-    SELECT s.id > 0 AND coalesce(d.event_at < s.event_at, (d.received_at, d.id) < (s.received_at, s.id))
+    SELECT s.id > 0 AND CASE WHEN d.event_at IS NOT NULL AND s.event_at IS NOT NULL THEN d.event_at < s.event_at
+                             WHEN greatest(d.received_at, s.received_at) > ` + latestNow + ` THEN d.id < s.id
+                             ELSE (d.received_at, d.id) < (s.received_at, s.id) END
            AND (SELECT latest_only FROM handler WHERE id = s.handler_id)
     FROM latest_state AS s WHERE (s.handler_id, s.state_key) = (d.handler_id, d.state_key)) IS TRUE`
 
 	// rowColumns are the columns of a delivery d that ruleRow.fields scans.
 	rowColumns = `d.id, d.status, d.claim_seq, d.retry_count, d.max_retry_count, nullif(d.next_retry_time, 'infinity'),
-       d.resume_at, d.not_before, (d.type_hash = ` + seen + `) IS TRUE, d.woken IS TRUE,
+       d.resume_at, ` + delayEnd + `, (d.type_hash = ` + seen + `) IS TRUE, d.woken IS TRUE,
        d.first_failed_at, d.last_failed_at, d.last_failure, d.asked_until, d.last_class, d.last_response_status,
        d.probe_until IS NOT NULL, d.replay_no > 0, ` + isOutdated
 )

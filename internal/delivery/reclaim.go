@@ -51,9 +51,11 @@ const (
 // removes it, which is impossible while an old snapshot is held. So most scans skip the leases that expired before the
 // previous scan.
 type expiryScan struct {
-	mu         sync.Mutex
-	last, all  time.Time // the last scan and the last full scan, by Go's clock; zero before the first
-	resetUntil time.Time // resetFutureTimes has handled the failures up to this database time
+	mu        sync.Mutex
+	last, all time.Time // the last scan and the last full scan, by Go's clock; zero before the first
+
+	// failuresReset is how many failed attempts had a future time when resetFutureTimes last reset all their deliveries.
+	failuresReset int64
 }
 
 // within returns how far back the next scan must look for expired leases.

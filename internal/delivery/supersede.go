@@ -115,6 +115,8 @@ func loadObjects(ctx context.Context, tx pgx.Tx, ids []ObjectID) (_ map[ObjectID
 			&d.id, pg.Nullable(&d.receivedAt), pg.Nullable(&d.eventAt), &d.status, &d.lane, &d.claimSeq, &d.replay,
 			&d.requested, pg.Nullable(&d.notBefore), pg.Nullable(&d.due),
 		}, func() error {
+			o.accepted.checkClock(now)
+			d.checkClock(now)
 			if o.key = string(key); objects[o.ObjectID] == nil {
 				objects[o.ObjectID] = new(o)
 			}
@@ -154,6 +156,9 @@ func (s *Store) settle(ctx context.Context, tx pgx.Tx, ids []ObjectID, ended map
 	)
 	for _, o := range objects {
 		if attempts := ended[o.ObjectID]; len(attempts) > 0 {
+			for i := range attempts {
+				attempts[i].checkClock(now)
+			}
 			if o.noteAttempts(attempts) {
 				repeat = append(repeat, o)
 			}

@@ -25,14 +25,24 @@ func ObjectOf(handler, source int64, key string) ObjectID { return ObjectID{hand
 type state struct {
 	id                  int64
 	receivedAt, eventAt time.Time
+	isAhead             bool // receivedAt is in the future, because the clock was ahead
 }
+
+// clockSlack is pg.ClockSlack.
+const clockSlack = time.Second
+
+// checkClock sets isAhead.
+func (s *state) checkClock(now time.Time) { s.isAhead = s.receivedAt.After(now.Add(clockSlack)) }
 
 // compare orders states by age. Equal event times compare as equal. The zero state is older than all others.
 func (s state) compare(o state) int {
-	if s.eventAt.IsZero() && o.eventAt.IsZero() {
-		return cmp.Or(s.receivedAt.Compare(o.receivedAt), cmp.Compare(s.id, o.id))
+	switch {
+	case !s.eventAt.IsZero() || !o.eventAt.IsZero():
+		return s.eventAt.Compare(o.eventAt)
+	case s.isAhead || o.isAhead: // it would otherwise supersede each new state until its time has come
+		return cmp.Compare(s.id, o.id)
 	}
-	return s.eventAt.Compare(o.eventAt)
+	return cmp.Or(s.receivedAt.Compare(o.receivedAt), cmp.Compare(s.id, o.id))
 }
 
 func (s state) before(o state) bool { return s.compare(o) < 0 }
