@@ -119,7 +119,8 @@ func TestUnchangedApps(t *testing.T) {
 	}
 
 	// Shopify's library demands other headers for each kind of webhook.
-	for _, variant := range []string{"webhooks", "deliveries-by-resource", "events", "events-by-resource"} {
+	variants := []string{"webhooks", "deliveries-by-resource", "events", "events-by-resource", "events-by-object"}
+	for _, variant := range variants {
 		i.Call(t, http.MethodPatch, "/sources/shopify", map[string]any{"variant": variant}, nil)
 		before := strings.Count(accepted.String(), "shopify ")
 		i.Expect(t, 0, "sources test shopify")
