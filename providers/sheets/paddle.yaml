@@ -20,6 +20,15 @@ facts:
       The transaction of a checkout isn't ordered with the subscription that it creates. Refunds and chargebacks are
       ordered with the subscription, so they may overtake that first payment.
     - >-
+      Customers aren't ordered with their subscriptions, so after an outage subscription.created can reach your app
+      before customer.created. To order all events of a customer, let the source's deliveries finish, and then
+      use the settings {"ordering_key": ["{json:data.customer_id}", "{json:data.id}"]}.
+    - >-
+      With that key, inboxd takes all of a customer's events for those of one object. Don't use --latest-only, because
+      one subscription's update would discard another's. --late marks or parks an event after any newer one of the
+      customer. The repair of a broken order repeats all of the customer's newer events, including payments. A
+      checkout's transaction also changes its key when it gets its customer, so its first events may be overtaken.
+    - >-
       Each destination has its own API version, but all get the same event_id. A source delivers only the first copy,
       except in variant notifications. Create a source for each version.
     - >-
@@ -53,6 +62,9 @@ default: subscriptions
 unnamed: notifications
 
 advice:
+  - >-
+    By default, customers aren't ordered with their subscriptions, so after an outage a subscription can reach your app
+    first. If the app needs the customer first, use the ordering key in the notes of: inboxd providers show paddle
   - >-
     If your app checks Paddle's address in X-Forwarded-For, let the source check it instead, as
     docs/existing-endpoint.md shows. Then send the app an address from its list:
