@@ -33,7 +33,8 @@ func (p *Plan) URLAdvice() string {
 	advice += " Give it the source's URL only if the app has a separate setting for notifications. Otherwise keep the " +
 		"app's URL, and let its proxy pass the provider's requests on, as docs/guides/connect-an-app.md shows."
 	if !p.scheme.CoversPath {
-		advice += " If the app adds an id to the path, that works only with --keep-path."
+		advice += " If the app adds an id to the path, that works only with --keep-path. " +
+			`An id that contains #, %, ;, ?, \ or an escaped / still gets 404.`
 	}
 	if name := p.scheme.Parameter; name != "" {
 		advice += " Each request needs ?" + name + "= at its end, so a proxy must add it, and the app must append nothing."
