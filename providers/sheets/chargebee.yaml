@@ -1,7 +1,7 @@
 name: chargebee
 about: >-
   Under Settings, Configure Chargebee, API Keys and Webhooks, add the source's URL with basic authentication and a long
-  random password. Enter user:password here.
+  random password. Enter user:password here. If your app already checks a password, use that one instead of a new one.
 facts:
   vendor: Chargebee
   category: subscription

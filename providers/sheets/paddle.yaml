@@ -1,7 +1,8 @@
 name: paddle
 about: >-
   Under Developer Tools, Notifications, add a destination with the source's URL, and enter its complete secret key
-  (pdl_ntfset_…). This sheet is for Paddle Billing. Paddle Classic is refused.
+  (pdl_ntfset_…). If your app already has a destination, change its URL and enter its key instead, because a new one
+  gets another key. This sheet is for Paddle Billing. Paddle Classic is refused.
 facts:
   vendor: Paddle
   category: subscription
