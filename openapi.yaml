@@ -1807,8 +1807,9 @@ paths:
           in: query
           description: |
             If true, count the stored rows instead, so that each step has what a list shows for its time. A counter can
-            put an event into the next step. A series keeps its counter if the time range has 20,000 or more of its
-            rows, whatever the other filters are. The response's `exact` names the series that were counted from rows.
+            put an event into the next step. A series isn't exact if the time range has 20,000 or more of its rows,
+            whatever the other filters are. `accepted` is then an estimate of the messages, and any other series keeps
+            its counter. The response's `exact` names the series that were counted from rows.
           schema: {type: boolean}
       responses:
         "200": {description: The history., content: {application/json: {schema: {$ref: "#/components/schemas/History"}}}}
@@ -5645,7 +5646,10 @@ components:
       required: [at, accepted, refused, done, failed, parked]
       properties:
         at: {type: string, format: date-time, description: The start of the step.}
-        accepted: {type: integer, format: int64, description: Requests that sources have accepted.}
+        accepted:
+          type: integer
+          format: int64
+          description: Requests that sources have accepted. With the parameter `exact`, the messages that they stored.
         refused: {type: integer, format: int64, description: Requests that sources have refused.}
         done: {type: integer, format: int64, description: Deliveries that handlers have accepted.}
         failed: {type: integer, format: int64, description: Failed attempts that will be retried.}
@@ -5654,8 +5658,8 @@ components:
       type: object
       required: [per_minute]
       properties:
-        per_minute: {type: number, format: double}
-        estimated: {type: boolean, description: "True if the rate is estimated from the latest 10,000 rows."}
+        per_minute: {type: number, format: double, description: The average over the whole time window.}
+        estimated: {type: boolean, description: True if the time window has too many rows to count them all.}
     Count:
       type: object
       required: [count]

@@ -2420,7 +2420,7 @@ type History struct {
 // HistoryStep The counts for one time interval. Each event is counted when it happens, so a message can be accepted in one
 // step and delivered in the next.
 type HistoryStep struct {
-	// Accepted Requests that sources have accepted.
+	// Accepted Requests that sources have accepted. With the parameter `exact`, the messages that they stored.
 	Accepted int64 `json:"accepted"`
 
 	// At The start of the step.
@@ -4329,8 +4329,10 @@ type QueueStats struct {
 
 // Rate defines model for Rate.
 type Rate struct {
-	// Estimated True if the rate is estimated from the latest 10,000 rows.
-	Estimated *bool   `json:"estimated,omitempty"`
+	// Estimated True if the time window has too many rows to count them all.
+	Estimated *bool `json:"estimated,omitempty"`
+
+	// PerMinute The average over the whole time window.
 	PerMinute float64 `json:"per_minute"`
 }
 
@@ -5796,8 +5798,9 @@ type GetHistoryParams struct {
 	Step *string `form:"step,omitempty" json:"step,omitempty" validate:"omitnil,duration=1m 24h"`
 
 	// Exact If true, count the stored rows instead, so that each step has what a list shows for its time. A counter can
-	// put an event into the next step. A series keeps its counter if the time range has 20,000 or more of its
-	// rows, whatever the other filters are. The response's `exact` names the series that were counted from rows.
+	// put an event into the next step. A series isn't exact if the time range has 20,000 or more of its rows,
+	// whatever the other filters are. `accepted` is then an estimate of the messages, and any other series keeps
+	// its counter. The response's `exact` names the series that were counted from rows.
 	Exact *bool `form:"exact,omitempty" json:"exact,omitempty"`
 }
 

@@ -31,7 +31,7 @@ type Stats struct {
 // Rate is how often something happened.
 type Rate struct {
 	PerMinute float64
-	Estimated bool // there were too many rows to count, so the rate comes from the newest rows or from ids
+	Estimated bool // there were too many rows to count, so the rate comes from counters or from a sample
 }
 
 // Count is a number of items that may be capped or estimated.

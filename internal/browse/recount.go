@@ -42,7 +42,7 @@ FROM counted GROUP BY 1, 2`
 
 // RecountHistory replaces the counters in steps by the numbers of stored messages, quarantined requests, outcomes and
 // attempts, which are what lists show. It returns the new steps and the names of the series that it has replaced. A
-// series with too many rows keeps its counter.
+// series with too many rows isn't exact: the messages are then estimated, and the other series keep their counters.
 func (db *DB) RecountHistory(
 	ctx context.Context, f inbox.HistoryFilter, steps []inbox.HistoryStep,
 ) (recounted []inbox.HistoryStep, exact []string, err error) {
@@ -76,7 +76,16 @@ func (db *DB) RecountHistory(
 		}
 	}
 	exact = slices.DeleteFunc(exact, func(series string) bool { return series == "refused" && dropped > 0 })
-	return replaceCounts(steps, counts, exact), exact, nil
+	steps = replaceCounts(steps, counts, exact)
+
+	if slices.Contains(exact, "accepted") || f.HandlerID != 0 { // a handler's history has no messages
+		return steps, exact, nil
+	}
+	steps, err = db.estimateAccepted(ctx, f, steps)
+	if err != nil {
+		return nil, nil, fmt.Errorf("estimate the history's messages: %w", pg.MapError(err))
+	}
+	return steps, exact, nil
 }
 
 // stepCount is a row of recount.
@@ -108,7 +117,7 @@ func replaceCounts(steps []inbox.HistoryStep, counts []stepCount, series []strin
 			steps = slices.Insert(steps, i, inbox.HistoryStep{At: c.At})
 		}
 		if slices.Contains(series, c.Series) {
-			*field(&steps[i], c.Series) = c.Rows
+			*field(&steps[i], c.Series) += c.Rows
 		}
 	}
 	return slices.DeleteFunc(steps, func(s inbox.HistoryStep) bool { return s == inbox.HistoryStep{At: s.At} })

@@ -48,3 +48,58 @@ func TestRecountHistory(t *testing.T) {
 	check("too many attempts, and refusals that weren't kept", filter, []string{"accepted", "done"},
 		inbox.HistoryStep{At: from, Accepted: 2, Done: 1}, inbox.HistoryStep{At: saved.At, Refused: 7, Parked: 1})
 }
+
+// TestRecountManyMessages: with too many messages to count, the history still shows messages, not requests.
+func TestRecountManyMessages(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	quiet := f.AddSource(t, "quiet")
+	f.StoreMessages(t, f.SourceID, 20_000, 3*time.Hour)
+	f.StoreMessages(t, quiet, 7, time.Hour)
+	// The numbers jump whenever PostgreSQL restarts, by very different distances.
+	for _, jump := range []int64{6e13, 1e9} {
+		f.Exec(t, `SELECT setval('inbox_message_id', nextval('inbox_message_id') + $1)`, jump)
+		f.StoreMessages(t, f.SourceID, 20_000, time.Hour)
+	}
+
+	from := time.Now().Add(-4 * time.Hour).Truncate(time.Second)
+	for name, c := range map[string]struct {
+		filter         inbox.HistoryFilter
+		requests, want [2]int64
+		tolerance      int64
+	}{
+		"batches":               {requests: [2]int64{40, 80}, want: [2]int64{20_000, 40_007}, tolerance: 100},
+		"duplicates":            {requests: [2]int64{40_000, 80_000}, want: [2]int64{20_000, 40_007}, tolerance: 100},
+		"unsaved counters":      {want: [2]int64{20_000, 40_007}, tolerance: 100},
+		"a message per request": {requests: [2]int64{20_003, 40_004}, want: [2]int64{20_003, 40_004}},
+		"a quiet source": {
+			filter: inbox.HistoryFilter{SourceID: quiet}, requests: [2]int64{0, 1}, want: [2]int64{0, 7},
+		},
+		"a token for a quiet source": {
+			filter: inbox.HistoryFilter{Within: &inbox.Reach{Sources: []int64{quiet}}}, want: [2]int64{0, 7},
+		},
+		"a source that the token lacks": {
+			filter: inbox.HistoryFilter{SourceID: f.SourceID, Within: &inbox.Reach{Sources: []int64{quiet}}},
+		},
+		"a handler": {filter: inbox.HistoryFilter{HandlerID: f.HandlerID}},
+	} {
+		c.filter.From = from
+		c.filter.To = from.Add(4 * time.Hour)
+		c.filter.Step = 2 * time.Hour
+		steps, exact, err := f.RecountHistory(t.Context(), c.filter, []inbox.HistoryStep{
+			{At: from, Accepted: c.requests[0]}, {At: from.Add(c.filter.Step), Accepted: c.requests[1]},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var got [2]int64
+		for _, s := range steps {
+			got[s.At.Sub(from)/c.filter.Step] = s.Accepted
+		}
+		off := max(got[0]-c.want[0], c.want[0]-got[0], got[1]-c.want[1], c.want[1]-got[1])
+		if off > c.tolerance || slices.Contains(exact, "accepted") {
+			t.Errorf("%s: accepted = %v, exact = %v, want an estimate of %v", name, got, exact, c.want)
+		}
+	}
+}

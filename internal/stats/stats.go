@@ -14,7 +14,8 @@ import (
 
 // The limits of the statistics. A count that reaches its limit reports that it did.
 const (
-	statsSample  = 10_000 // the newest messages, outcomes and attempts of the window, each
+	statsSample  = 10_000 // the newest messages of the window, and its newest outcomes for the latencies
+	statsEnded   = 30_000 // the newest outcomes and failed attempts of the window, each
 	statsBacklog = 60_000 // deliveries in total, shared equally among the handlers
 	statsLeast   = 200    // the minimum share of a handler
 	statsRefused = 5_000  // quarantined requests in total; each source gets at least statsLeast
@@ -31,7 +32,7 @@ func (db *DB) Stats(ctx context.Context, within *inbox.Reach, window time.Durati
 
 func (db *DB) stats(ctx context.Context, within *inbox.Reach, window time.Duration) (*inbox.Stats, error) {
 	s := &inbox.Stats{Window: window}
-	received, err := db.sampleReceived(ctx, within, s)
+	received, err := db.readReceived(ctx, within, s)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +58,10 @@ func (db *DB) stats(ctx context.Context, within *inbox.Reach, window time.Durati
 			s.Unfinished = inbox.Count{N: estimate, Estimated: true}
 		}
 	}
-	if err := db.sampleEnded(ctx, within, s); err != nil {
+	if err := db.readEnded(ctx, within, s); err != nil {
+		return nil, err
+	}
+	if err := db.readLatencies(ctx, within, s); err != nil {
 		return nil, err
 	}
 	if s.Sources, err = db.SourceStats(ctx, within); err != nil {
@@ -96,6 +100,11 @@ func (db *DB) busyHandlers(ctx context.Context, list []waiting) ([]*inbox.Handle
 		}
 	}
 	return db.core.HandlersWithBreakers(ctx, ids)
+}
+
+// average returns the rate of n events in the window.
+func average(n int64, window time.Duration, estimated bool) inbox.Rate {
+	return inbox.Rate{PerMinute: float64(n) / window.Minutes(), Estimated: estimated}
 }
 
 func statsByHandler(s *inbox.Stats) map[int64]*inbox.HandlerStats {

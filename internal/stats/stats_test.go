@@ -101,7 +101,7 @@ func TestStatsStopAtTheirBounds(t *testing.T) {
 	f.Exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
 SELECT n, $1, $2, now(), now(), 'PENDING', 2 FROM generate_series(1, 61000) AS n`, f.HandlerID, f.SourceID)
 	f.Exec(t, `INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claimed_at, result, duration)
-SELECT n, $1, $2, now(), now() - n * interval '1 ms', now(), 'DONE', '1 ms' FROM generate_series(1, 10001) AS n`,
+SELECT n, $1, $2, now(), now() - n * interval '1 us', now(), 'DONE', '1 ms' FROM generate_series(1, 30001) AS n`,
 		f.HandlerID, f.SourceID)
 	f.Exec(t, `ANALYZE delivery`)
 	s, err := f.Stats(t.Context(), nil, 5*time.Minute)
@@ -112,8 +112,7 @@ SELECT n, $1, $2, now(), now() - n * interval '1 ms', now(), 'DONE', '1 ms' FROM
 		s.Unfinished.N < 61000 {
 		t.Errorf("backlog %+v, unfinished %+v", s.Backlog, s.Unfinished)
 	}
-	// One per millisecond, plus the time since they were created.
-	if !s.Ended.Estimated || s.Ended.PerMinute > 60_001 || s.Ended.PerMinute <= 0 || s.Received.Estimated {
+	if s.Ended != (inbox.Rate{PerMinute: 6000, Estimated: true}) || s.Received.Estimated {
 		t.Errorf("ended %+v, received %+v", s.Ended, s.Received)
 	}
 }

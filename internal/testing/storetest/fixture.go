@@ -67,7 +67,7 @@ func Open(t *testing.T, url string) *Fixture {
 	}
 	t.Cleanup(pool.Close)
 	f := &Fixture{DB: db, Pool: pool}
-	f.SourceID = f.Value(t, `INSERT INTO source (name, provider) VALUES ('shop', 'none') RETURNING id`)
+	f.SourceID = f.AddSource(t, "shop")
 	f.HandlerID = f.AddHandler(t, "books")
 	f.ReadVersion(t)
 	return f
@@ -75,6 +75,12 @@ func Open(t *testing.T, url string) *Fixture {
 
 // Operator is the actor for the changes in these tests.
 var Operator = inbox.Actor{Name: "test"}
+
+// AddSource adds a source that verifies nothing, and returns its id. Call ReadVersion before the next insert.
+func (f *Fixture) AddSource(t testing.TB, name string) int64 {
+	t.Helper()
+	return f.Value(t, `INSERT INTO source (name, provider) VALUES ($1, 'none') RETURNING id`, name)
+}
 
 // AddHandler adds a handler that subscribes to everything, and returns its id. Call ReadVersion before the next
 // insert.
