@@ -3,6 +3,7 @@ import { defineConfig } from 'vitepress'
 import { base, builtFolder, navigationFile, pagesFolder } from '../src/folders.ts'
 import type { Navigation } from '../src/navigation.ts'
 import { plainMarkdown } from '../src/plain-markdown.ts'
+import { boostDocument, fuzzy, prefix, processTerm, tokenize } from '../src/search.ts'
 
 const navigation: Navigation = JSON.parse(readFileSync(navigationFile, 'utf8'))
 
@@ -30,14 +31,8 @@ export default defineConfig({
       options: {
         detailedView: true,
         miniSearch: {
-          // VitePress sends these functions to the browser as text, so they can't use outer names.
-          // A name such as inboxd_breaker_open is one word, because each of its parts is on many pages.
-          options: { tokenize: text => text.split(/[^\p{L}\p{N}_]+/u) },
-          // By default, the "a" of a question matches every word that begins with it, so long sections come first.
-          searchOptions: {
-            prefix: (_, index, words) => index === words.length - 1,
-            fuzzy: word => (word.length > 4 ? 0.2 : false)
-          }
+          options: { tokenize, processTerm },
+          searchOptions: { prefix, fuzzy, boostDocument }
         }
       }
     }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { after, test } from 'node:test'
+import { after, type TestContext, test } from 'node:test'
 import { builtFolder, repositoryFolder } from '../src/folders.ts'
 import { search, start } from './browser.ts'
 
@@ -23,6 +23,27 @@ test('the search box finds the page that defines a metric', async t => {
   const links = await results.evaluateAll(all => all.slice(0, 3).map(link => link.getAttribute('href')))
   assert.match(links.join(' '), /\/docs\/metrics\.html/)
 })
+
+/** hits returns the links that a search finds, best first. */
+async function hits(t: TestContext, query: string): Promise<Array<string | null>> {
+  const results = await search(await site.open(t, '/'), query)
+  return results.evaluateAll(all => all.map(link => link.getAttribute('href')))
+}
+
+test('the search ignores stop words', async t => {
+  assert.deepEqual(await hits(t, 'How do I rotate the secret'), await hits(t, 'rotate secret'))
+})
+
+for (const [query, page] of Object.entries({
+  stripe: '/docs/providers/stripe.html',
+  'how to rotate a secret': '/docs/guides/rotate-a-secret.html', // not the API
+  kafka: '/docs/queues.html' // not the design
+})) {
+  test(`the first hit for "${query}" is on ${page}`, async t => {
+    const [first] = await hits(t, query)
+    assert.equal(first?.split('#')[0], page)
+  })
+}
 
 test('each command and each provider has a page', () => {
   const commands = readFileSync(join(repositoryFolder, 'docs/commands.md'), 'utf8').match(/(?<=^### )inboxd .*/gm) ?? []
