@@ -340,6 +340,7 @@ linters:
             - "!${base-path}/internal/lib/devpg/**" # has the rule after this one
             - "!${base-path}/internal/lib/poolshare/**" # wraps pgx's pool, and has no SQL
             - "!${base-path}/internal/lib/dberr/**" # reads the drivers' errors
+            - "!${base-path}/internal/lib/dbproxy/**" # reads a database's address from its URL
             - "!${base-path}/internal/lib/dsn/**" # makes the drivers' configurations
             - "!${base-path}/internal/lib/grants/**" # reads the catalogs, of inboxd's database and of outboxes
             - "!${base-path}/internal/testing/mysqltest/**" # makes databases for tests

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/dbproxy"
 	"github.com/inboxd/inboxd/postgres"
 )
 
@@ -87,11 +88,12 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	}
 	databaseURL := subject.databaseURL
 	if kind.distance > 0 {
-		var stop func()
-		if databaseURL, stop, err = moveAway(ctx, databaseURL, kind.distance); err != nil {
+		proxy, err := dbproxy.Start(ctx, databaseURL, kind.distance)
+		if err != nil {
 			return run, err
 		}
-		defer stop()
+		defer proxy.Close()
+		databaseURL = proxy.URL
 	}
 	args := []string{"bench", "gateway", "--database-url=" + databaseURL, roles, "--cpu-profile=" + kind.profile}
 	if kind.spool {

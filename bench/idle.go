@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/internal/lib/dbproxy"
 )
 
 type idleCommand struct {
@@ -41,6 +43,16 @@ func (cmd *idleCommand) measure(
 	if _, err := conn.Exec(ctx, `TRUNCATE delivery`); err != nil { // unfinished deliveries would create work
 		return nil, err
 	}
+	var proxy *dbproxy.Proxy
+	if cmd.DatabaseURL == "" { // the proxy would drop the TLS settings of another server's URL
+		if proxy, err = dbproxy.Start(ctx, databaseURL, 0); err != nil {
+			return nil, err
+		}
+		defer proxy.Close()
+		databaseURL = proxy.URL
+	} else {
+		fmt.Fprintln(log, "traffic isn't counted: that needs the temporary PostgreSQL server")
+	}
 	gateway, address, err := startGateway(ctx, databaseURL, "ingest,processor,admin")
 	if err != nil {
 		return nil, err
@@ -62,10 +74,12 @@ func (cmd *idleCommand) measure(
 	pid := gateway.cmd.Process.Pid
 	_, _, gatewayCPU := processStat(pid)
 	postgresCPU, started := serverCPU(ctx, conn), time.Now()
+	trafficSince := countTraffic(proxy)
 	if err := wait(ctx, cmd.Duration); err != nil {
 		return nil, err
 	}
 	seconds := time.Since(started).Seconds()
+	traffic := trafficSince(seconds)
 	_, _, after := processStat(pid)
 	gatewayCPU, postgresCPU = after-gatewayCPU, serverCPU(ctx, conn)-postgresCPU
 	committedAfter, err := countTransactions(ctx, conn)
@@ -78,6 +92,7 @@ func (cmd *idleCommand) measure(
 		measured("idle: gateway memory", processMemory(pid), "MB"),
 		measured("idle: transactions", (committedAfter-committed)/seconds, "1/s").atMost(5),
 	}
+	figures = append(figures, traffic...)
 	if counts, err := logsCSV(ctx, conn); err != nil || !counts {
 		fmt.Fprintln(log, "statements aren't counted: this PostgreSQL server doesn't write a CSV log")
 		return figures, err
@@ -87,6 +102,25 @@ func (cmd *idleCommand) measure(
 		return figures, err
 	}
 	return append(figures, measured("idle: statements, BEGIN and COMMIT included", count, "1/s").atMost(20)), nil
+}
+
+// countTraffic returns a function that reports the proxy's traffic since this call. Without a proxy it reports nothing.
+func countTraffic(proxy *dbproxy.Proxy) func(seconds float64) []figure {
+	if proxy == nil {
+		return func(float64) []figure { return nil }
+	}
+	fromBefore, toBefore := proxy.Bytes()
+	return func(seconds float64) []figure {
+		const secondsIn30Days = 30 * 24 * 60 * 60
+		from, to := proxy.Bytes()
+		read := float64(from-fromBefore) / seconds
+		sent := float64(to-toBefore) / seconds
+		return []figure{
+			measured("idle: bytes from the database", read, "1/s"),
+			measured("idle: bytes to the database", sent, "1/s"),
+			measured("idle: traffic from the database in 30 days", read*secondsIn30Days/1e9, "GB").atMost(5),
+		}
+	}
 }
 
 // countTransactions reads the database's counter, which includes pings and can be a few seconds behind.
