@@ -23,4 +23,4 @@ const detectLostClient = `,
 const limitUnread = `, set_config('tcp_user_timeout', '20s', false)`
 
 // limitIdleNow applies limitIdle to the rest of a transaction.
-var limitIdleNow = newSettings(`SELECT` + limitIdle).transaction
+var limitIdleNow = newSettings(limitIdle, "").transaction

@@ -7,6 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // readCommitted must be the first statement of its transaction. SET TRANSACTION would log a warning in a batch.
@@ -23,7 +25,7 @@ const readCommitted = `SET transaction_isolation = 'read committed'`
 //
 // default_transaction_read_only is not overridden, because operators use it to fence off a primary.
 const commitSettings = `
-SELECT set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), $local),
+       set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), $local),
        set_config('client_min_messages', 'warning', $local),
        set_config('default_transaction_isolation', 'read committed', $local),
        set_config('jit', 'off', $local)`
@@ -51,22 +53,21 @@ const statementSettings = `,
 // sessionSettings is a statement that sets variables, in two versions: for the session and for one transaction.
 type sessionSettings struct{ session, transaction string }
 
-func newSettings(sql string) sessionSettings {
+// newSettings takes two lists of expressions. Only the session's version has the second, which begins with a comma.
+func newSettings(both, sessionOnly string) sessionSettings {
 	return sessionSettings{
-		session:     strings.ReplaceAll(sql, "$local", "false") + detectLostClient,
-		transaction: strings.ReplaceAll(sql, "$local", "true"),
+		session:     pg.Evaluate(strings.ReplaceAll(both, "$local", "false") + sessionOnly),
+		transaction: pg.Evaluate(strings.ReplaceAll(both, "$local", "true")),
 	}
 }
 
-var ownSettings = func() sessionSettings {
-	settings := newSettings(commitSettings + statementSettings)
-	settings.session += limitUnread
-	return settings
-}()
+var ownSettings = newSettings(commitSettings+statementSettings, detectLostClient+limitUnread)
 
 // ForFunctions is for connections that run an embedding program's own statements. They keep the database's time zone,
 // formats, timeouts and row-level security.
-func ForFunctions() Option { return func(db *DB) { db.settings = newSettings(commitSettings) } }
+func ForFunctions() Option {
+	return func(db *DB) { db.settings = newSettings(commitSettings, detectLostClient) }
+}
 
 // configureSession applies the settings once to each connection that has its own session.
 func configureSession(ctx context.Context, conn *pgx.Conn, settings sessionSettings) error {

@@ -64,12 +64,12 @@ ORDER BY next_retry_time, id`
 // With synchronous standbys, the commit waits. A message whose own commit was never confirmed is visible on the
 // primary, and must not reach a handler while a failover could lose it. Confirming the claim also confirms all earlier
 // commits.
-const claimSettings = `
-SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
+var claimSettings = pg.Evaluate(`
+       set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
        set_config('enable_sort', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true),
        guard_sequences(),
        CASE WHEN current_setting('synchronous_standby_names') = '' THEN set_config('synchronous_commit', 'off', true)
-            ELSE ` + pg.FlushThis + ` END`
+            ELSE ` + pg.FlushThis + ` END`)
 
 // Claim claims up to Free ready deliveries for each Want, oldest due first, or with a tenant rate by turns. It also
 // returns the database's time, because the bounds refer to that clock.

@@ -11,13 +11,13 @@ import (
 const Planned = pgx.QueryExecModeCacheDescribe
 
 // KeepPlansSettings is the statement with which KeepPlans begins.
-const KeepPlansSettings = `
-SELECT set_config('enable_seqscan', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true),` +
-	FlushThis
+var KeepPlansSettings = Evaluate(`
+       set_config('enable_seqscan', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true),` +
+	FlushThis)
 
 // endKeepPlans names the mode that inboxd's sessions have, because the server's default may be another. NULL resets a
 // parameter.
-const endKeepPlans = `SELECT set_config('enable_seqscan', NULL, true), set_config('plan_cache_mode', 'auto', true)`
+var endKeepPlans = Evaluate(`set_config('enable_seqscan', NULL, true), set_config('plan_cache_mode', 'auto', true)`)
 
 // KeepPlans runs statements with cached plans, because planning takes longer than processing a few rows. It forces
 // generic plans. PostgreSQL would otherwise plan each execution once the tables are larger than at the first ones.
