@@ -69,6 +69,15 @@ INSERT INTO instance (name, reported_at, state) VALUES (@name, now(), @state)
 ON CONFLICT (name) DO UPDATE SET reported_at = excluded.reported_at, state = excluded.state`
 
 	readInstances = `SELECT name, reported_at, state FROM instance ORDER BY name`
+
+	// readInstancesBriefly omits the tasks that aren't failing. They are nine tenths of a report, and no problem
+	// depends on them.
+	readInstancesBriefly = `
+SELECT name, reported_at,
+       state || jsonb_build_object('tasks', (
+           SELECT jsonb_object_agg(key, value) FROM jsonb_each(state -> 'tasks') WHERE value ? 'failing_since'
+       )) AS state
+FROM instance ORDER BY name`
 )
 
 // Report implements ReportStore. It uses no table of messages, so it works while those are locked.
@@ -102,7 +111,7 @@ func (db *DB) Report(
 		})
 	}
 	batch.Queue(saveInstance, pgx.StrictNamedArgs{"name": self.Name, "state": encode(self)})
-	batch.Queue(readInstances).Query(func(rows pgx.Rows) (err error) {
+	batch.Queue(readInstancesBriefly).Query(func(rows pgx.Rows) (err error) {
 		instances, err = pgx.CollectRows(rows, scanInstance)
 		return err
 	})

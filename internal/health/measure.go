@@ -127,7 +127,7 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	if v.Counts.HeldBy = mark.HeldBy; err != nil && !errors.Is(err, copyhold.ErrOldSchema) {
 		return err
 	}
-	rows, _ = conn.Query(ctx, readInstances)
+	rows, _ = conn.Query(ctx, readInstancesBriefly)
 	instances, err := pgx.CollectRows(rows, scanInstance)
 	running := live(instances, v.At)
 	v.Counts.Limits, v.Counts.Rises = limitsOf(running), RisesOf(running)

@@ -24,7 +24,8 @@ const (
 
 // ReportStore is the database interface of a Reporter.
 type ReportStore interface {
-	// Report adds counts to the tallies, stores the instance's state, and returns that of all instances.
+	// Report adds counts to the tallies, stores the instance's state, and returns that of all instances. Of
+	// their tasks, it returns only the failing ones.
 	Report(ctx context.Context, self *tally.Instance, counts tally.Batch, many float64) ([]tally.Instance, error)
 	// Leave removes an instance that has shut down.
 	Leave(ctx context.Context, name string) error
