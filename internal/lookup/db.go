@@ -52,7 +52,8 @@ func (db *DB) Indexing(ctx context.Context, source int64) (Indexing, error) {
 }
 
 func (db *DB) indexings(ctx context.Context, source int64) ([]Indexing, error) {
-	rows, _ := db.pool.Query(ctx, readIndexings, pg.Planned, pgx.StrictNamedArgs{"source": source})
+	// The plan is cached: the leader polls this, and a full scan of this small table is fine.
+	rows, _ := db.pool.Query(ctx, readIndexings, pgx.StrictNamedArgs{"source": source})
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (i Indexing, err error) {
 		err = row.Scan(&i.SourceID, &i.Source, &i.Examined, &i.WithValues, pg.Nullable(&i.Reached), &i.Error,
 			&i.StartedAt, pg.Nullable(&i.FinishedAt), &i.run, &i.bottom, &i.cursor)
