@@ -80,7 +80,7 @@ type querier interface {
 func collect[T any](
 	ctx context.Context, s *pgStore, conn querier, statement string, args pgx.StrictNamedArgs, scan pgx.RowToFunc[T],
 ) (all []T, err error) {
-	batch := newBatch()
+	batch := newBatch(plainSettings)
 	batch.Queue(s.names.Replace(statement), args).Query(func(rows pgx.Rows) (err error) {
 		all, err = pgx.CollectRows(rows, scan)
 		return err
@@ -248,7 +248,7 @@ func (s *pgStore) exposure(ctx context.Context) (roles, revoke string, err error
 		InAnySchema: []string{"inbox_seen"}, // inboxd has no other connection to a receiver's database
 	}
 	var found grants.Found
-	batch := newBatch()
+	batch := newBatch(plainSettings)
 	tables.Queue(batch, &found)
 	err = s.pool.SendBatch(ctx, batch).Close()
 	return found.Roles, found.Revoke, err

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // claimReady claims the oldest due tasks of each track, starting at the track's lower bound, in the same way as inboxd
@@ -22,6 +23,8 @@ import (
 //
 // Ordered tasks are claimed only by the leader, only if its lease outlasts the claims, and only if no new row needs
 // repair (see postgres_repair.go).
+//
+// PostgreSQL describes each column in each result, even if no task is due. So a task's fields share one column.
 const claimReady = `
 WITH running AS MATERIALIZED (
     SELECT *
@@ -63,11 +66,30 @@ WITH running AS MATERIALIZED (
     FROM ready AS r WHERE t.id = ANY (ARRAY [r.id])
     RETURNING t.id, r.track, t.created_at, t.next_retry_time, t.retry_count, t.max_retry_count
 )
-SELECT now(), ARRAY (SELECT x::text FROM pg_snapshot_xip(pg_current_snapshot()) AS x), f.behind, f.odd, f.last,
-       c.id, c.track, ` + clampTime + `c.created_at)), ` + clampTime + `c.next_retry_time)),
-       c.retry_count, c.max_retry_count
+SELECT now(), ARRAY (SELECT x::text FROM pg_snapshot_xip(pg_current_snapshot()) AS x),
+       CASE WHEN f.odd THEN f.behind END, f.last,
+       CASE WHEN c.id IS NOT NULL THEN ROW (
+           c.id::bigint, c.track, ` + clampTime + `c.created_at)), ` + clampTime + `c.next_retry_time)),
+           c.retry_count::bigint, c.max_retry_count::bigint
+       ) END AS task
 FROM fresh AS f LEFT JOIN claimed AS c ON true
 ORDER BY c.next_retry_time, c.id`
+
+// claimedTask is the column task of claimReady. It implements pgtype.CompositeIndexScanner.
+type claimedTask struct {
+	inbox.Claim
+	found bool // false if the statement has claimed nothing
+}
+
+func (t *claimedTask) ScanNull() error {
+	t.found = false
+	return nil
+}
+
+func (t *claimedTask) ScanIndex(i int) any {
+	t.found = true
+	return [...]any{&t.Message, &t.Handler, &t.ReceivedAt, &t.NextRetryTime, &t.RetryCount, &t.MaxRetryCount}[i]
+}
 
 // clampTime limits a timestamp to the range that time.Time and JSON support. Follow it with the column name and two
 // closing parentheses.
@@ -80,10 +102,9 @@ const clampTime = `greatest('0001-01-02Z', least('9999-12-30Z', `
 //
 // The claim commits synchronously, which also flushes all earlier commits before the events are relayed. Otherwise a
 // service that commits asynchronously could lose data in a crash after its event was published.
-const claimSettings = `
-SELECT set_config('enable_bitmapscan', 'off', true),
-       set_config('synchronous_commit', CASE commits WHEN 'off' THEN 'on' ELSE commits END, true)
-FROM current_setting('synchronous_commit') AS commits`
+var claimSettings = pg.Evaluate(pgSettings + `,
+       set_config('enable_bitmapscan', 'off', true),
+       set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), true)`)
 
 // pollState is what the store remembers from the last poll of a track.
 type pollState struct {
@@ -177,35 +198,26 @@ func (s *pgStore) claim(
 		}
 	}
 	var (
-		behind                    int64
-		found                     bool // a task after that id needs repair
-		last, id, track           *int64
-		created, due              *time.Time
-		retryCount, maxRetryCount *int
+		behind *int64 // set if a task after that id needs repair
+		last   *int64
+		task   = claimedTask{Claim: inbox.Claim{SourceID: s.sourceID, Token: token}}
 	)
 	claim := func() error {
-		if id != nil {
-			claims = append(claims, inbox.Claim{
-				DeliveryID: inbox.DeliveryID{Message: *id, Handler: *track}, SourceID: s.sourceID,
-				Token: token, ReceivedAt: *created,
-				NextRetryTime: *due, RetryCount: *retryCount, MaxRetryCount: *maxRetryCount,
-			})
+		if task.found {
+			claims = append(claims, task.Claim)
 		}
 		return nil
 	}
 	known := s.pollState(inbox.OrderedTasks)
 	seen := known.seen
-	batch := newBatch()
-	batch.Queue(claimSettings)
+	batch := newBatch(claimSettings)
 	batch.Queue(s.names.Replace(claimReady), pgx.StrictNamedArgs{
 		"tracks": tracks, "free": free, "bounds": bounds, "leases": leases,
 		"token": uuid(token), "owner": owner, "ordered": inbox.OrderedTasks,
 		"running_tracks": runningTracks, "running": running, "running_since": runningSince, "running_ids": runningIDs,
 		"examine": ordered && upto == nil, "seen": seen, "looked": known.at, "page": repairPageSize, "upto": upto,
 	}).Query(func(rows pgx.Rows) error {
-		_, err := pgx.ForEachRow(rows, []any{
-			&now, &running, &behind, &found, &last, &id, &track, &created, &due, &retryCount, &maxRetryCount,
-		}, claim)
+		_, err := pgx.ForEachRow(rows, []any{&now, &running, &behind, &last, &task}, claim)
 		return err
 	})
 	if err := s.pool.SendBatch(ctx, batch).Close(); err != nil {
@@ -217,8 +229,8 @@ func (s *pgStore) claim(
 		}
 	}
 	for _, w := range wants {
-		if found && w.HandlerID == inbox.OrderedTasks {
-			repairFrom = &behind
+		if behind != nil && w.HandlerID == inbox.OrderedTasks {
+			repairFrom = behind
 			continue // nothing was claimed from this track
 		}
 		l := s.pollState(w.HandlerID)

@@ -8,7 +8,12 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/pg"
 )
+
+// recordSettings forbids sequential scans, in addition to pgSettings.
+var recordSettings = pg.Evaluate(pgSettings + `,
+       set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`)
 
 // Each of these statements checks the claim's token and finds its rows by primary key. The sub-selects hide the
 // arrays' lengths from the planner, as in package postgres.
@@ -16,8 +21,6 @@ import (
 // id = ANY (ARRAY [r.id]) means id = r.id, but forces an index lookup. A plain equality allows a merge join, which
 // would read the whole backlog if VACUUM recently found the table empty.
 const (
-	forbidScans = `SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`
-
 	// recordDone deletes finished tasks. A task with a business key is kept for a while, so that the key stays reserved.
 	// Its payload is cleared, because the inbox now has the message. IS NOT NULL would let PostgreSQL read the whole
 	// index of business keys.
@@ -114,8 +117,7 @@ func (s *pgStore) record(ctx context.Context, conn querier, results []inbox.Resu
 		parts[statement] = append(parts[statement], r)
 	}
 	at := make(map[int64]inbox.Status, len(results))
-	batch := newBatch()
-	batch.Queue(forbidScans)
+	batch := newBatch(recordSettings)
 	for statement, part := range parts {
 		args := pgx.StrictNamedArgs{
 			"ids":    taskIDs(part, func(r *inbox.Result) int64 { return r.Message }),

@@ -72,8 +72,7 @@ func (s *pgStore) repair(ctx context.Context, from int64) (last int64, err error
 	l := s.pollState(inbox.OrderedTasks)
 	last = from
 	for started, full := time.Now(), true; full && time.Since(started) < repairTime; {
-		batch := newBatch()
-		batch.Queue(claimSettings)
+		batch := newBatch(claimSettings)
 		batch.Queue(s.names.Replace(repairPage), pgx.StrictNamedArgs{
 			"from": last, "page": repairPageSize, "seen": l.seen, "looked": l.at,
 		}).QueryRow(func(row pgx.Row) error {

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/internal/lib/dsn"
+	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // The database belongs to a service, which also controls its session defaults. This file sets the ones that the relay
@@ -19,18 +20,21 @@ import (
 // The relay's contexts limit its statements. The timeouts here clean up after a relay that hangs. With row_security
 // off, even a policy that allows all rows would make statements fail.
 const pgSettings = `
-SELECT set_config('statement_timeout', '1min', true), set_config('lock_timeout', '0', true),
+       set_config('statement_timeout', '1min', true), set_config('lock_timeout', '0', true),
        set_config('idle_in_transaction_session_timeout', '1min', true), set_config('row_security', 'on', true)`
+
+// plainSettings is the statement that applies pgSettings and no others.
+var plainSettings = pg.Evaluate(pgSettings)
 
 // readCommitted must be the first statement of its transaction, and applies only to it. If the service's default were
 // serializable, the relay's and the service's transactions would cause each other's serialization failures.
 const readCommitted = `SET transaction_isolation = 'read committed'`
 
-// newBatch starts a batch with the relay's transaction settings, which therefore need no extra round trip.
-func newBatch() *pgx.Batch {
+// newBatch starts a batch with a statement that includes pgSettings, which therefore need no extra round trip.
+func newBatch(settings string) *pgx.Batch {
 	batch := &pgx.Batch{}
 	batch.Queue(readCommitted)
-	batch.Queue(pgSettings)
+	batch.Queue(settings)
 	return batch
 }
 
