@@ -4180,6 +4180,9 @@ components:
           description: |
             The Standard Webhooks secret that signs the handler's requests. It is shown only once. It is empty if the
             request had `secrets`.
+        summary:
+          type: string
+          description: What the app will get, in a few sentences for people. A handler with a `format` has none.
     HandlerList:
       type: object
       required: [items]

@@ -77,7 +77,7 @@ func (s *server) showConnection(c *connection, source *inbox.Source, h *inbox.Ha
 		entry := s.sourceEntry(source, maskSecret).without(sourceDefaults())
 		made.Configuration.Sources = []json.RawMessage{toJSON(entry)}
 	}
-	made.Summary = new(c.plan.Summary(h))
+	made.Summary = new(connect.Subscription{source.Name: &c.plan}.Summary(h))
 	for _, choice := range c.plan.List(h) {
 		made.Choices = append(made.Choices,
 			ChosenSetting{Setting: choice.Setting, Value: choice.Shown(), Reason: choice.Reason})

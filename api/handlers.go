@@ -114,7 +114,10 @@ func (s *server) CreateHandler(
 	shown.Warnings = append(shown.Warnings, s.newDisclosures(nil, s.cfg.AsProvider.Disclosures(h, sources...))...)
 	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &inbox.Handler{}, h)...)
 	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&inbox.Handler{}, h))...)
-	return CreateHandler201JSONResponse{Handler: shown, Secret: secret}, nil
+	shown.Warnings = append(shown.Warnings, s.passOn(s.sameURLWarnings(ctx, h))...)
+	summary, appWarnings := s.describeNewHandler(ctx, h)
+	shown.Warnings = append(shown.Warnings, appWarnings...)
+	return CreateHandler201JSONResponse{Handler: shown, Secret: secret, Summary: summary}, nil
 }
 
 // GetHandler handles GET /handlers/{name}.

@@ -1481,6 +1481,9 @@ type CreatedHandler struct {
 	// Secret The Standard Webhooks secret that signs the handler's requests. It is shown only once. It is empty if the
 	// request had `secrets`.
 	Secret string `json:"secret"`
+
+	// Summary What the app will get, in a few sentences for people. A handler with a `format` has none.
+	Summary *string `json:"summary,omitempty"`
 }
 
 // CreatedListener defines model for CreatedListener.

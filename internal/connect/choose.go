@@ -60,6 +60,7 @@ type Plan struct {
 
 	scheme resign.Scheme
 	setup  sheetsetup.Facts
+	hasKey bool // the source's messages have an ordering key
 }
 
 // List returns all choices in the order in which they are shown.
@@ -108,6 +109,7 @@ func Choose(catalog *providers.Catalog, source inbox.Source) (Plan, error) {
 		Variant: v,
 		scheme:  scheme,
 		setup:   setup,
+		hasKey:  hasKey,
 		Source: slices.Concat(variant(p, v, source.LookupKeys), pathToken(&source, scheme), keys(p, &source, v),
 			gapCheck(p, &source)),
 		Handler: slices.Concat(asProvider(&source, scheme), ordering(hasKey, spans, setup.OrderNeeds), recovery(),

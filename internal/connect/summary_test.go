@@ -3,6 +3,7 @@ package connect_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/connect"
@@ -23,12 +24,62 @@ func TestSummaryPromisesOnlyWhatHolds(t *testing.T) {
 		"chargebee": "password or token",
 		"none":      "without a signature",
 	} {
-		plan, err := connect.Choose(catalog, inbox.Source{Provider: provider})
-		if err != nil {
-			t.Fatalf("%s: %v", provider, err)
-		}
-		if got := plan.Summary(&inbox.Handler{}); !strings.Contains(got, want) {
+		h := &inbox.Handler{Sources: []string{"shop"}, AsProvider: true}
+		sources := []*inbox.Source{{Name: "shop", Provider: provider}}
+		if got := connect.SubscriptionOf(catalog, sources, h).Summary(h); !strings.Contains(got, want) {
 			t.Errorf("%s: Summary = %q, want %q", provider, got, want)
+		}
+	}
+}
+
+func TestSummaryFollowsTheHandler(t *testing.T) {
+	t.Parallel()
+	catalog, err := providers.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	sources := []*inbox.Source{
+		{Name: "alipay", Provider: "alipay"},
+		{Name: "chargebee", Provider: "chargebee"},
+		{Name: "none", Provider: "none"},
+		{Name: "orders", Provider: inbox.ProviderOutbox},
+		{Name: "stripe", Provider: "stripe"},
+	}
+	minutely := inbox.Backoff{Base: time.Minute, Cap: time.Minute, Factor: 1}
+
+	for name, c := range map[string]struct {
+		sources      string
+		handler      inbox.Handler
+		want, absent string
+	}{
+		"for inboxd":          {"stripe", inbox.Handler{}, "with inboxd's signature.", "valid signature"},
+		"for the provider":    {"stripe", inbox.Handler{AsProvider: true}, "with a valid signature.", "inboxd's"},
+		"workers":             {"stripe", inbox.Handler{Pull: true}, "Your workers fetch", "signature"},
+		"a queue":             {"stripe", inbox.Handler{URL: "nats://127.0.0.1?subject=a"}, "your queue", "signature"},
+		"an unchecked answer": {"alipay", inbox.Handler{AsProvider: true}, "any order", "must answer"},
+		"a checked answer":    {"alipay", inbox.Handler{AsProvider: true, CheckAnswer: true}, "must answer", "For the"},
+		"one source's answer": {
+			"alipay stripe",
+			inbox.Handler{AsProvider: true, CheckAnswer: true},
+			"For the source alipay: Your app must answer", "stripe: Your app must",
+		},
+		"a password through a pattern": {
+			"*", inbox.Handler{AsProvider: true}, "chargebee: Your app gets each event without the provider's", "orders",
+		},
+		"a strict order": {"orders stripe", inbox.Handler{Ordering: inbox.OrderingKey}, "order of arrival.", "unless"},
+		"a source without a key": {
+			"none stripe",
+			inbox.Handler{Ordering: inbox.OrderingKey, PassRejected: true},
+			"For the source none: Events may arrive in any order. For the source stripe: Related", "arrival.",
+		},
+		"no retries":  {"stripe", inbox.Handler{}, "isn't retried", "hours"},
+		"few retries": {"stripe", inbox.Handler{MaxRetryCount: 5, Backoff: minutely}, "about 5 minutes", "hours"},
+	} {
+		h := &c.handler
+		h.Sources = strings.Fields(c.sources)
+		got := connect.SubscriptionOf(catalog, sources, h).Summary(h)
+		if !strings.Contains(got, c.want) || strings.Contains(got, c.absent) {
+			t.Errorf("%s: Summary = %q, want %q and not %q", name, got, c.want, c.absent)
 		}
 	}
 }

@@ -23,20 +23,30 @@ func (p *Plan) Warnings(source, handler, url string) (warnings []string) {
 	if p.scheme.CheckFails() {
 		warnings = append(warnings, p.scheme.String()+" "+checkInboxd(handler))
 	}
-	if p.scheme.Kind == resign.SharedSecret && p.scheme.SignsURL {
-		warnings = append(warnings, "inboxd signs for the handler's URL. If your app checks the signature with a URL "+
-			"from its settings, run: inboxd handlers change "+handler+" --signed-url THAT-URL")
-	}
-	names := strings.NewReplacer("$source", source, "$handler", handler)
-	for _, advice := range p.Variant.Advice {
-		warnings = append(warnings, names.Replace(advice))
-	}
+	warnings = append(warnings, p.appWarnings(source, handler)...)
 	for _, c := range p.Source {
 		if c.warning != "" {
 			warnings = append(warnings, c.warning)
 		}
 	}
 	return warnings
+}
+
+// appWarnings returns the warnings that hold for each app that was written for the provider, not only for the first.
+func (p *Plan) appWarnings(source, handler string) (warnings []string) {
+	if p.scheme.Kind == resign.SharedSecret && p.scheme.SignsURL {
+		warnings = append(warnings, signedURLWarning(handler))
+	}
+	names := strings.NewReplacer("$source", source, "$handler", handler)
+	for _, advice := range p.Variant.Advice {
+		warnings = append(warnings, names.Replace(advice))
+	}
+	return warnings
+}
+
+func signedURLWarning(handler string) string {
+	return "inboxd signs for the handler's URL. If your app checks the signature with a URL from its settings, run: " +
+		"inboxd handlers change " + handler + " --signed-url THAT-URL"
 }
 
 // EveryTypeWarning is for a handler that is added to an existing source. Its URL may be the route of a single topic,

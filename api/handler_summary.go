@@ -1,0 +1,35 @@
+package api
+
+import (
+	"context"
+	"slices"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/connect"
+)
+
+// describeNewHandler returns what the app of a new handler will get, and the warnings that POST /connect has about
+// such an app. The handler is stored already, so after an error there is neither.
+func (s *server) describeNewHandler(ctx context.Context, h *inbox.Handler) (summary *string, warnings []string) {
+	if applying(ctx) != nil || s.cfg.Catalog == nil || h.Format != "" {
+		return nil, nil
+	}
+	sources, err := s.sourcesInReach(ctx)
+	if err != nil {
+		return nil, nil
+	}
+
+	subscription := connect.SubscriptionOf(s.cfg.Catalog, sources, h)
+	return new(subscription.Summary(h)), subscription.Warnings(h)
+}
+
+// sameURLWarnings compares a new handler with those that the caller may see. An apply skips that, because its time
+// would grow with the square of its handlers.
+func (s *server) sameURLWarnings(ctx context.Context, h *inbox.Handler) []string {
+	if applying(ctx) != nil {
+		return nil
+	}
+	handlers, _ := s.cfg.Store.Handlers(ctx) // the handler is stored already, so its response must not fail
+	visible := slices.DeleteFunc(handlers, func(other *inbox.Handler) bool { return !within(ctx).Handler(other.ID) })
+	return connect.SameURLWarnings(h, visible)
+}

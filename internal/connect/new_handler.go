@@ -1,0 +1,74 @@
+package connect
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/inboxd/inboxd/inbox"
+)
+
+// This file has the warnings about a new handler.
+
+// Warnings returns those of connect's warnings that are about the app, if the handler has as_provider.
+func (s Subscription) Warnings(h *inbox.Handler) (warnings []string) {
+	if !h.AsProvider {
+		return nil
+	}
+	for _, source := range slices.Sorted(maps.Keys(s)) {
+		if s[source] == nil {
+			continue
+		}
+		for _, warning := range s[source].appWarnings(source, h.Name) {
+			isSettled := h.SignedURL != "" && warning == signedURLWarning(h.Name)
+			if !isSettled && !slices.Contains(warnings, warning) {
+				warnings = append(warnings, warning)
+			}
+		}
+	}
+	return warnings
+}
+
+// SameURLWarnings has a warning if one of the other handlers may send the same events to the URL of h.
+func SameURLWarnings(h *inbox.Handler, others []*inbox.Handler) []string {
+	url := wholeURL(h)
+	if url == "" || inbox.IsMaskedURL(url) {
+		return nil
+	}
+
+	at := slices.IndexFunc(others, func(other *inbox.Handler) bool {
+		return other.Name != h.Name && wholeURL(other) == url && mayShareEvents(h, other)
+	})
+	if at < 0 {
+		return nil
+	}
+	return []string{"The handler " + others[at].Name + " has the same URL, so an event that matches both handlers " +
+		"arrives there twice. If you didn't intend that, run: inboxd handlers delete " + h.Name}
+}
+
+func wholeURL(h *inbox.Handler) string { return cmp.Or(h.SecretURL.Reveal(), h.URL) }
+
+// mayShareEvents compares sources and types. It can't tell whether two expressions exclude each other.
+func mayShareEvents(a, b *inbox.Handler) bool {
+	sharesSource := slices.ContainsFunc(a.Sources, b.SubscribesTo) || slices.ContainsFunc(b.Sources, a.SubscribesTo)
+	sharesType := slices.ContainsFunc(a.MessageTypes, func(glob string) bool {
+		return slices.ContainsFunc(b.MessageTypes, func(other string) bool { return mayOverlap(glob, other) })
+	})
+	return sharesSource && sharesType
+}
+
+// mayOverlap reports whether a type may match both globs, as invoice.paid matches invoice.* and *.paid.
+func mayOverlap(a, b string) bool {
+	startA, _, isPatternA := strings.Cut(a, "*")
+	startB, _, isPatternB := strings.Cut(b, "*")
+	if !isPatternA || !isPatternB {
+		return inbox.Match(a, b) || inbox.Match(b, a)
+	}
+
+	endA := a[strings.LastIndex(a, "*")+1:]
+	endB := b[strings.LastIndex(b, "*")+1:]
+	startsAgree := strings.HasPrefix(startA, startB) || strings.HasPrefix(startB, startA)
+	endsAgree := strings.HasSuffix(endA, endB) || strings.HasSuffix(endB, endA)
+	return startsAgree && endsAgree
+}
