@@ -56,16 +56,16 @@ test('the guide connects an app before the secret exists, and sends it no made-u
   )
 })
 
-test('the form begins with the app, warns of decisions, and the URL has its parameter', async t => {
+test('the form begins with the app, and the URL has its parameter and the warning of decisions', async t => {
   const inboxd = await start(t)
   const app = await handler(t)
   const page = await open(t, inboxd, { token: await inboxd.token('admin') })
   await page.getByLabel('Find a provider').fill('mpesa')
   await page.getByRole('button', { name: 'M-Pesa' }).click()
-  await page.getByText('would accept every payment').waitFor()
   await page.locator('form input').first().fill(app.url)
   await page.getByRole('button', { name: 'Connect', exact: true }).click()
   await page.getByText('/in/payments?token=SECRET').waitFor()
+  await page.getByRole('note').getByText('would accept every payment').waitFor()
 })
 
 test('a handler is shown with the host of its app, and with the whole cause', async t => {

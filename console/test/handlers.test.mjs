@@ -28,6 +28,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await page.getByText('6 matched').waitFor()
   await page.getByLabel('Message types').fill('invoice.*')
   await page.getByText('3 matched').waitFor()
+  await page.getByText('Filter by content').click()
   await page.getByLabel('Expression').fill('body.data.amount >')
   await page.getByRole('alert').waitFor()
   // A click on a name puts its path in.

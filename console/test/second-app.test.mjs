@@ -80,8 +80,8 @@ test('a second app is added in both ways, passes doctor, and keeps the order thr
   await page.getByText('2 matched').waitFor()
   await lookAround(page, 'add-app', screens)
   const forProvider = await create(page)
-  assert.match(forProvider, /in the provider’s own form.* keep their order of arrival/)
-  assert.match(forProvider, /Stripe Issuing expects a decision/, 'it has the warnings of connect')
+  assert.match(forProvider, /with a valid signature.* keep their order of arrival/s)
+  assert.doesNotMatch(forProvider, /Stripe Issuing/, 'the source has had no such request')
   assert.doesNotMatch(forProvider, /every type of event|lacks/)
   await lookAround(page, 'add-app-result', screens)
   assert.deepEqual(await settings(inboxd, 'books'), await settings(inboxd, 'stripe'))
@@ -107,7 +107,7 @@ test('a second app is added in both ways, passes doctor, and keeps the order thr
   await page.getByText('2 matched').waitFor()
   await lookAround(page, 'create-handler', screens)
   const forInboxd = await create(page)
-  assert.match(forInboxd, /inboxd signs each event.* keep their order of arrival/)
+  assert.match(forInboxd, /with inboxd's signature.* keep their order of arrival/s)
   assert.doesNotMatch(forInboxd, /Warning/)
   await lookAround(page, 'create-handler-result', screens)
   const { as_provider, ...shared } = await settings(inboxd, 'stripe')
@@ -173,7 +173,7 @@ test('handlers that connect can’t create get the safeguards that fit them', as
 
   await inboxd.call('POST', '/sources', { name: 'older', provider: 'stripe', variant: 'objects', mock: true })
   await begin('For the provider', 'ledger', app.url, 'older')
-  assert.match(await create(page), /same secret or key.*a refund can reach the app before its payment/s)
+  assert.match(await create(page), /a refund can reach the app before its payment.*same secret or key/s)
 
   await begin('For inboxd', 'mixed', app.url, 'bare', 'orders', 'stripe', 'alipay')
   await create(page)
@@ -257,6 +257,7 @@ test('a usual message type stays on one line at 1280 pixels', async t => {
   const broken = []
   for (const at of ['messages', 'handlers?new=1&source=stripe-payments', 'jobs/' + job.id]) {
     await page.goto('/console/' + at)
+    if (at.startsWith('handlers')) await page.getByText('Filter by content').click()
     const shown = page.locator('.list .main').getByText(type).first()
     const lines = await shown.evaluate(element => {
       const range = document.createRange()

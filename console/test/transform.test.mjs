@@ -19,7 +19,7 @@ test('an admin tries a transform, saves it, and sees what was sent', async t => 
   await page.getByRole('checkbox', { name: 'shop' }).check()
   await page.getByLabel('Name').fill('erp')
   await page.getByLabel('URL').fill(service.url)
-  await page.getByRole('button', { name: 'Add a transform…' }).click()
+  await page.getByText('Transform the body').click()
   await page.getByRole('region', { name: 'Input' }).getByRole('button', { name: '"amount"' }).click()
   assert.equal(await editor.inputValue(), 'body.data.amount')
   await editor.fill('{"cents": body.data.amount')

@@ -3,18 +3,23 @@ import assert from 'node:assert/strict'
 import { look, open, start } from './inboxd.mjs'
 import { test } from './suite.mjs'
 
-test('the warnings of a sheet are shown before a source is created, and on its page', async t => {
+test('the warnings of a sheet are shown with a new source’s URL, and on its page', async t => {
   const inboxd = await start(t)
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/start' })
   await page.getByRole('searchbox').fill('payu')
   await page.getByRole('button', { name: 'PayU' }).click()
   const warning = page.getByRole('note').filter({ hasText: 'Use a new txnid' })
-  await warning.waitFor()
+  await page.getByText('More settings').click()
   const offered = await page.getByRole('combobox', { name: 'Variant' }).getByRole('option').allTextContents()
   assert.deepEqual(offered, ['europe', 'europe-sha256', 'india-txnid'])
+  await page.getByLabel('Name').fill('pay')
+  await page.getByLabel('Create a mock').check()
+  await page.getByLabel('Create only the source').check()
+  await page.getByRole('button', { name: 'Create the source' }).click()
+  await page.getByText('Enter this URL at').waitFor()
+  await warning.waitFor()
   await look(page, 'warnings-start')
 
-  await inboxd.call('POST', '/sources', { name: 'pay', provider: 'payu', mock: true })
   await page.goto('/console/sources/pay')
   await page.getByRole('heading', { name: 'pay', exact: true }).waitFor()
   await warning.waitFor()

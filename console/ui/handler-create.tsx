@@ -1,6 +1,7 @@
 // The frame of the pages that create a handler: the form, and then the result.
 import { type ComponentChildren, type JSX, useState } from 'view'
 import type { Schemas } from './api'
+import { ErrorsAt } from './lib/field-errors'
 import { Form, TextField } from './lib/form'
 import { Crumbs } from './lib/page'
 import { link } from './lib/router'
@@ -52,12 +53,14 @@ export function CreateHandler<Made extends Schemas['CreatedHandler']>(p: Props<M
 }
 
 export const NameField = (): JSX.Element => (
-  <TextField
-    label="Name"
-    hint="of the handler; lowercase letters, digits, - and _"
-    name="name"
-    required
-    pattern="[a-z0-9][a-z0-9_\-]*"
-    maxLength={63}
-  />
+  <ErrorsAt field="name" subject="The name">
+    <TextField
+      label="Name"
+      hint="lowercase letters, digits, - and _"
+      name="name"
+      required
+      pattern="[a-z0-9][a-z0-9_\-]*"
+      maxLength={63}
+    />
+  </ErrorsAt>
 )

@@ -5,6 +5,7 @@ import { FollowJob } from './job-progress'
 import { count } from './lib/format'
 import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
+import { ReplayNotes, recipientsOf } from './replay-notes'
 
 const periods = { 'Any time': 0, 'The last hour': 1, 'The last 24 hours': 24, 'The last 7 days': 168 }
 
@@ -22,7 +23,14 @@ export function Missed({ handler }: { handler: string }): JSX.Element | null {
     async signal => (await call('post', '/jobs', { body: { ...body, dry_run: true }, signal })) as Schemas['JobPlan'],
     JSON.stringify(body)
   )
-  if (job !== undefined) return <FollowJob id={job} />
+  const notes = <ReplayNotes to={recipientsOf(plan.data)} />
+  if (job !== undefined)
+    return (
+      <>
+        <FollowJob id={job} />
+        {notes}
+      </>
+    )
   if (plan.data === undefined) return <ErrorBox error={plan.error} retry={plan.reload} />
   const { deliveries, at_least = false } = plan.data
   const none = deliveries === 0 && !at_least
@@ -59,6 +67,7 @@ export function Missed({ handler }: { handler: string }): JSX.Element | null {
       >
         Deliver them
       </button>
+      {notes}
       <ErrorBox error={error ?? plan.error} />
     </section>
   )

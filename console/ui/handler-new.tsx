@@ -2,13 +2,13 @@
 import { type JSX, useState } from 'view'
 import { CredentialFields, credentialsOf } from './credentials'
 import { CreateHandler, NameField } from './handler-create'
-import { Missed } from './handler-missed'
 import { SafeguardsField, WrittenForField } from './handler-questions'
-import { type Created, createHandler, type WrittenFor } from './handler-safeguards'
+import { HandlerResult } from './handler-result'
+import { createHandler, type WrittenFor } from './handler-safeguards'
 import { TransformEditor } from './handler-transform'
-import { Command, OneTimeSecret } from './lib/copy'
+import { ErrorsAt } from './lib/field-errors'
+import { Fold } from './lib/fold'
 import { TextField } from './lib/form'
-import { Warnings } from './provider'
 import { Subscribe, type Subscription } from './subscription'
 
 // NewHandler creates a handler and shows its secret once. source is ticked at first.
@@ -33,7 +33,7 @@ export function NewHandler({ source }: { source: string | undefined }): JSX.Elem
         ? { pull, pull_every: (form.get('pull_every') as string).trim() || '0s' }
         : { url: form.get('url') as string }),
       ...draft,
-      transform: transform?.trim(),
+      transform: transform?.trim() || undefined,
       ...(Object.keys(credentials).length === 0 ? {} : { credentials })
     }
     return createHandler(handler, writtenFor!, form.has('safeguards'))
@@ -42,86 +42,62 @@ export function NewHandler({ source }: { source: string | undefined }): JSX.Elem
     <CreateHandler
       title={source ? `Add an app to ${source}` : 'Create a handler'}
       create={create}
-      result={result}
+      result={made => <HandlerResult of={made} />}
       ready={draft.sources.length > 0 && draft.message_types.length > 0}
     >
-      <WrittenForField onChange={setWrittenFor} />
-      <div class="fields">
-        <NameField />
-        {pull ? (
-          <TextField
-            key="pull"
-            label="Poll interval"
-            hint="such as 24h; empty if workers poll continuously"
-            name="pull_every"
-          />
-        ) : (
-          <TextField
-            key="url"
-            label="URL"
-            hint="where messages are delivered"
-            name="url"
-            required
-            maxLength={2048}
-            placeholder="https://"
-          />
-        )}
-      </div>
-      {asProvider ? null : (
-        <label class="check">
-          <input type="checkbox" checked={pull} onChange={() => setPull(!pull)} />
-          <span>
-            <b>Pull handler</b> workers fetch the deliveries, so inboxd doesn’t call your service
-          </span>
-        </label>
-      )}
-      {pull ? null : (
-        <details>
-          <summary>Credentials that your service requires</summary>
-          <p class="about">For an sqs:// URL, the user is the access key’s id, and the password its secret.</p>
-          <CredentialFields />
-        </details>
-      )}
-      <Subscribe value={draft} onChange={setDraft} />
-      {asProvider ? null : transform === undefined ? (
-        <div class="wide">
-          <button type="button" onClick={() => setTransform('')}>
-            Add a transform…
-          </button>
+      <div class="compact">
+        <WrittenForField onChange={setWrittenFor} />
+        <div class="pair">
+          <NameField />
+          {pull ? (
+            <ErrorsAt key="pull" field="pull_every" subject="The interval">
+              <TextField
+                label="Poll interval"
+                hint="such as 24h; empty if workers poll continuously"
+                name="pull_every"
+              />
+            </ErrorsAt>
+          ) : (
+            <ErrorsAt key="url" field="url" subject="The URL">
+              <TextField
+                label="URL"
+                hint="where messages are delivered"
+                name="url"
+                required
+                maxLength={2048}
+                placeholder="https://"
+              />
+            </ErrorsAt>
+          )}
         </div>
-      ) : (
-        <TransformEditor value={transform} onChange={setTransform} of={draft} />
-      )}
-      <SafeguardsField />
+        {asProvider ? null : (
+          <label class="check">
+            <input type="checkbox" checked={pull} onChange={() => setPull(!pull)} />
+            <span>
+              <b>Pull handler</b> workers fetch the deliveries, so inboxd doesn’t call your service
+            </span>
+          </label>
+        )}
+        <Subscribe value={draft} onChange={setDraft} folded />
+        {asProvider ? null : (
+          <Fold
+            title="Transform the body"
+            hint={transform?.trim() ? 'a transform is set' : undefined}
+            onOpen={() => setTransform(transform ?? '')}
+          >
+            {transform === undefined ? null : <TransformEditor value={transform} onChange={setTransform} of={draft} />}
+          </Fold>
+        )}
+        {pull ? null : (
+          <Fold title="Credentials that your service requires">
+            <p class="about">For an sqs:// URL, the user is the access key’s id, and the password its secret.</p>
+            <ErrorsAt field="credentials" subject="The credentials">
+              <CredentialFields />
+            </ErrorsAt>
+          </Fold>
+        )}
+        <SafeguardsField />
+      </div>
     </CreateHandler>
   )
 }
-
-const result = ({ handler: h, secret, summary, warnings }: Created): JSX.Element => (
-  <>
-    <p>{summary}</p>
-    {h.as_provider ? (
-      <>
-        <p>If your app checks the provider’s signature, give it the same secret or key that the source has.</p>
-        <details>
-          <summary>A secret for inboxd’s own signature, which your app doesn’t have to check</summary>
-          <OneTimeSecret text={secret} label="Copy the secret" />
-        </details>
-      </>
-    ) : (
-      <>
-        <p>Your service uses this secret to verify that a message comes from inboxd:</p>
-        <OneTimeSecret text={secret} label="Copy the secret" />
-      </>
-    )}
-    <p class="hint">The handler receives the messages that arrive from now on.</p>
-    <Warnings items={warnings} />
-    {h.pull ? (
-      <>
-        <p>Its workers need a token. This command creates one that can only pull these deliveries:</p>
-        <Command text={`inboxd tokens create ${h.name} --pull ${h.name}`} />
-      </>
-    ) : null}
-    <Missed handler={h.name} />
-  </>
-)

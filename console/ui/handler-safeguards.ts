@@ -9,10 +9,7 @@ type Plan = Schemas['Connected']
 export type WrittenFor = 'provider' | 'inboxd'
 
 // Created is a new handler, with what the user must know about its settings.
-export type Created = Schemas['CreatedHandler'] & {
-  summary: string
-  warnings: string[]
-}
+export type Created = Schemas['CreatedHandler'] & { warnings: string[] }
 
 const isHTTP = (h: NewHandler) => /^https?:/i.test(h.url ?? '')
 
@@ -35,17 +32,15 @@ export async function createHandler(h: NewHandler, writtenFor: WrittenFor, safeg
   const missing = await review(made.handler, writtenFor, safeguards).catch((e: Error) => [
     `The handler’s safeguards weren’t checked: ${e.message}`
   ])
-  // A dry run knows only one source and no types, so its warnings can be wrong about any other subscription.
-  const advice = writtenFor === 'provider' && h.sources?.join() === plans[0]?.source.name ? plans[0]?.warnings : []
-  const warnings = [...refusals, ...(made.handler.warnings ?? []), ...(advice ?? []), ...missing]
+
+  // The form has already asked for whom the app was written.
+  const isAnswered = (text: string) => writtenFor === 'inboxd' && text.endsWith('--as-provider')
+  // A warning about one source has the form "subject: reason". A finding with the same reason adds the remedy.
+  const isInFinding = (text: string) => missing.some(finding => finding.includes(text.replace(/^.*?: /, '')))
+  const own = (made.handler.warnings ?? []).filter(text => !isAnswered(text) && !isInFinding(text))
+  const warnings = [...refusals, ...own, ...missing]
   if (safeguards && h.sources?.includes('*')) warnings.push(futureSources)
-  // The form has already asked for the types, and for whom the app was written.
-  const isAnswered = (text: string) => /gets every type of event|--as-provider$/.test(text)
-  return {
-    ...made,
-    summary: summaryOf(made.handler, plans, safeguards),
-    warnings: [...new Set(warnings)].filter(text => !isAnswered(text))
-  }
+  return { ...made, warnings: [...new Set(warnings)] }
 }
 
 // dryRuns asks what POST /connect would choose for each of the handler's sources that receive webhooks.
@@ -88,23 +83,15 @@ const limitsOrder = ['no_parent_key', 'no_ordering']
 
 // review accepts that an app for inboxd lacks as_provider. It returns the other findings, unless the user wants none.
 async function review(h: Schemas['Handler'], writtenFor: WrittenFor, safeguards: boolean): Promise<string[]> {
+  // An app that was written for the provider may also expect that its answer decides.
+  const sourceKinds = h.as_provider ? [...limitsOrder, 'answer_decides'] : limitsOrder
+  const isAccepted = (f: Schemas['Finding']) => f.kind === 'answer_decides' && f.severity === 'note'
   const open = (await call('get', '/safeguards')).items.filter(f =>
     f.handler
       ? f.handler === h.name && f.severity !== 'note'
-      : f.source !== undefined && subscribes(h, f.source) && limitsOrder.includes(f.kind)
+      : f.source !== undefined && subscribes(h, f.source) && sourceKinds.includes(f.kind) && !isAccepted(f)
   )
   const intended = open.find(f => f.kind === 'no_as_provider' && writtenFor === 'inboxd')
   if (intended) await call('post', '/safeguards/accept', { body: { id: `${intended.kind}:${h.name}` } })
   return open.filter(f => safeguards && f !== intended).map(f => [f.problem, f.effect, ...(f.commands ?? [])].join(' '))
-}
-
-function summaryOf(h: Schemas['Handler'], plans: Plan[], safeguards: boolean): string {
-  const form = h.as_provider ? 'Your app gets each event in the provider’s own form' : 'inboxd signs each event'
-  const outage = h.breaker_failures ? ', and an outage of the app uses up no retries' : ''
-  const order =
-    plans.flatMap(p => p.choices).find(c => c.setting === 'ordering' && c.value === h.ordering)?.reason ??
-    (safeguards && plans.length === 0
-      ? 'Events may arrive in any order, because safeguards are chosen only for sources of webhooks.'
-      : 'Events may arrive in any order.')
-  return `${form}${outage}. ${order}`
 }

@@ -20,6 +20,11 @@ export function describeCredentials(c: Schemas['ShownCredentials'] | undefined):
   return all.join(', ')
 }
 
+function signing(h: Schemas['Handler']): string {
+  if (h.format) return 'inboxd doesn’t sign alerts'
+  return h.as_provider ? 'inboxd sends each delivery as its provider would' : 'inboxd signs each delivery'
+}
+
 interface Props {
   handler: Schemas['Handler']
   me: Me
@@ -75,8 +80,11 @@ export function HandlerSecrets({ handler: h, me, done }: Props): JSX.Element {
   return (
     <Section title="Secrets" buttons={me.may('admin') && buttons}>
       <p class="about">
-        {h.format ? 'inboxd doesn’t sign alerts' : 'inboxd signs each delivery'}
+        {signing(h)}
         {credentials && `, and authenticates with ${credentials}`}.
+        {h.as_provider
+          ? ' The secrets below are for inboxd’s own signature, which your app doesn’t have to check.'
+          : ''}
       </p>
       {made === '' ? null : <OneTimeSecret text={made} label="Copy the secret" />}
       <SecretList

@@ -1,6 +1,7 @@
 // A handler's transform: its section, and the editor that tests it on stored messages while the user types.
 import { type JSX, useEffect, useRef, useState } from 'view'
 import { ApiError, call, type Schemas } from './api'
+import { ErrorsAt } from './lib/field-errors'
 import { ErrorBox } from './lib/page'
 import { link } from './lib/router'
 import { EditSection } from './lib/section'
@@ -68,17 +69,19 @@ export function TransformEditor({ value, onChange, of }: EditorProps): JSX.Eleme
   }
   return (
     <>
-      <label class="wide">
-        Transform <small>in CEL, such as {'{"order": body.data.id}'}; leave it empty to send the body as it is</small>
-        <textarea
-          ref={field}
-          class="transform"
-          value={value}
-          maxLength={4000}
-          spellcheck={false}
-          onInput={e => onChange(e.currentTarget.value)}
-        />
-      </label>
+      <ErrorsAt field="transform" subject="The transform is invalid:">
+        <label class="wide">
+          Transform <small>in CEL, such as {'{"order": body.data.id}'}; leave it empty to send the body as it is</small>
+          <textarea
+            ref={field}
+            class="transform"
+            value={value}
+            maxLength={4000}
+            spellcheck={false}
+            onInput={e => onChange(e.currentTarget.value)}
+          />
+        </label>
+      </ErrorsAt>
       <section class="tried" aria-label="Test of the transform" aria-busy={busy}>
         <ErrorBox error={error} />
         {found === undefined ? null : shown === undefined ? (

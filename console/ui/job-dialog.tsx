@@ -64,7 +64,7 @@ export function JobDialog({
       ) : (
         <PlanTable plan={plan} />
       )}
-      {action === 'retry' ? <ReplayNotes to={recipientsOf(plan)} /> : null}
+      {action === 'retry' ? <ReplayNotes to={recipientsOf(plan)} retry={filter} /> : null}
       {action === 'retry' ? <PaceField pace={pace} set={setPace} deliveries={plan?.deliveries ?? 0} /> : null}
       <Command text={commandOf({ action, filter, pace })} />
     </ActionDialog>

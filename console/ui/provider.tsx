@@ -24,10 +24,11 @@ export function Address(p: {
   provider: string
   vendor: string
   parameter?: string | undefined
+  brief?: boolean // omit the advice, because the next step has it
 }): JSX.Element {
   const { provider, vendor, parameter } = p
   const url = parameter === undefined ? p.url : `${p.url}?${parameter}=SECRET`
-  const why = unreachable(url)
+  const why = p.brief ? '' : unreachable(url)
   const forward = quote(['stripe', 'listen', '--forward-to', url])
   return (
     <>

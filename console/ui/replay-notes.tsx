@@ -2,7 +2,8 @@
 import type { JSX } from 'view'
 import type { Schemas } from './api'
 import { count } from './lib/format'
-import { useGet } from './lib/load'
+import { useGet, useLoad } from './lib/load'
+import { mayBeOvertaken } from './replay-overtaken'
 
 // A Recipient is a handler with the number of deliveries that it will get, and of those that were parked as late.
 interface Recipient {
@@ -19,11 +20,28 @@ export function recipientsOf(plan: Schemas['JobPlan'] | undefined): Recipient[] 
   }))
 }
 
-export function ReplayNotes({ to }: { to: Recipient[] }): JSX.Element {
-  const handlers = useGet('/handlers').data?.items ?? []
-  const ordered = to.some(r => r.deliveries > r.late && handlers.find(h => h.name === r.name)?.ordering === 'key')
+interface Props {
+  to: Recipient[]
+  retry?: Schemas['JobFilter'] | undefined // set if only failed deliveries are sent, which usually overwrite nothing
+}
+
+export function ReplayNotes({ to, retry }: Props): JSX.Element {
+  const handlers = useGet('/handlers')
+  const ordered = to
+    .filter(r => r.deliveries > r.late && handlers.data?.items.find(h => h.name === r.name)?.ordering === 'key')
+    .map(r => r.name)
+  const question = JSON.stringify([retry, ordered])
+  const search = useLoad(async signal => {
+    if (retry === undefined) return undefined
+    const answers = await Promise.all(ordered.map(handler => mayBeOvertaken(retry, handler, signal)))
+    return { question, overtaken: answers.includes(true) }
+  }, question)
+
+  const isUnsearched = retry === undefined || search.error !== undefined
+  const mayOverwrite = isUnsearched || search.data?.overtaken === true
+  const busy = handlers.busy || !(isUnsearched || search.data?.question === question)
   return (
-    <>
+    <div class="replay-notes" aria-busy={busy}>
       {to
         .filter(r => r.late > 0)
         .map(r => (
@@ -32,9 +50,11 @@ export function ReplayNotes({ to }: { to: Recipient[] }): JSX.Element {
             can overwrite a newer state.
           </p>
         ))}
-      {ordered ? (
-        <p>Old events can overwrite newer ones at an ordered handler, which its page reports within a minute.</p>
+      {ordered.length > 0 && mayOverwrite ? (
+        <p>
+          Old events can overwrite newer ones at an ordered handler, which its page usually reports within a minute.
+        </p>
       ) : null}
-    </>
+    </div>
   )
 }

@@ -3,7 +3,8 @@ import type { JSX } from 'view'
 import type { Schemas } from './api'
 import { SafeguardsField, WrittenForField } from './handler-questions'
 import { type Created, createHandler, type WrittenFor } from './handler-safeguards'
-import { useSubmit } from './lib/form'
+import { ErrorsAt } from './lib/field-errors'
+import { TextField, useSubmit } from './lib/form'
 import { useGet } from './lib/load'
 import { ErrorBox } from './lib/page'
 
@@ -22,49 +23,58 @@ export function HandlerStep({
     ready(await createHandler(body, d['written_for'] as WrittenFor, 'safeguards' in d))
   })
   return (
-    <form onSubmit={submit}>
+    <form class="compact" onSubmit={submit}>
       {takers.length === 0 ? null : (
         <p>
           <b>{names}</b> {takers.length === 1 ? 'gets' : 'get'} this source’s messages already.
         </p>
       )}
       <WrittenForField />
-      <label class="wide">
-        URL of your service <small>must accept POST requests</small>
-        <input name="url" type="url" required placeholder="https://books.example/events" autocomplete="off" />
-      </label>
-      <label class="wide">
-        Name <small>of the service</small>
-        <input
-          name="name"
-          required
-          maxLength={63}
-          pattern="[a-z0-9][a-z0-9_\-]*"
-          title="Lowercase letters, digits, - and _"
-          placeholder="books"
-          autocomplete="off"
-          spellcheck={false}
-        />
-      </label>
+      <div class="pair">
+        <ErrorsAt field="url" subject="The URL">
+          <TextField
+            label="URL of your service"
+            hint="must accept POST requests"
+            name="url"
+            type="url"
+            required
+            placeholder="https://books.example/events"
+          />
+        </ErrorsAt>
+        <ErrorsAt field="name" subject="The name">
+          <TextField
+            label="Name"
+            hint="of the service"
+            name="name"
+            required
+            maxLength={63}
+            pattern="[a-z0-9][a-z0-9_\-]*"
+            title="Lowercase letters, digits, - and _"
+            placeholder="books"
+          />
+        </ErrorsAt>
+      </div>
       <SafeguardsField />
       <ErrorBox error={error} />
-      <button class="primary" disabled={busy}>
-        Create the handler
-      </button>{' '}
-      <button
-        type="button"
-        onClick={() =>
-          ready(
-            takers.length === 0
-              ? 'No handler yet. Messages are stored, and you can replay them to a handler later.'
-              : `To ${names}.`
-          )
-        }
-      >
-        {takers.length === 0 ? 'Skip this step' : 'Use the existing handlers'}
-      </button>
+      <div class="submit">
+        <button class="primary" disabled={busy}>
+          Create the handler
+        </button>
+        <button
+          type="button"
+          onClick={() =>
+            ready(
+              takers.length === 0
+                ? 'No handler yet. Messages are stored, and you can replay them to a handler later.'
+                : `To ${names}.`
+            )
+          }
+        >
+          {takers.length === 0 ? 'Skip this step' : 'Use the existing handlers'}
+        </button>
+      </div>
       {takers.length === 0 ? (
-        <p>
+        <p class="aside">
           <small>Without a handler, messages are stored, and you can replay them to a handler later.</small>
         </p>
       ) : null}

@@ -1,28 +1,40 @@
 // The second set-up step: creating the source, usually together with its handler.
 import { type ComponentChildren, type JSX, useState } from 'view'
-import { call, parseObject, type Schemas } from './api'
+import { ApiError, call, type Schemas } from './api'
+import { ErrorsAt } from './lib/field-errors'
+import { Fold } from './lib/fold'
 import { TextField, useSubmit } from './lib/form'
 import { useGet } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { link, navigate } from './lib/router'
-import { Address, Vendor, Warnings } from './provider'
-import { SecretField } from './secrets'
-import { isLong } from './source-secrets'
+import { Address, Vendor } from './provider'
+import {
+  ConfigFields,
+  FormatField,
+  labelOf,
+  offeredVariants,
+  QueueFields,
+  SecretFields,
+  VariantField
+} from './start-fields'
 
 // fetchedKinds lists the kinds of source from which inboxd fetches events itself.
 export const fetchedKinds = ['outbox', 'queue']
-
-// hmacTemplate is the template of settings for a sender that has no sheet.
-const hmacTemplate = `{
-  "signature": {"in": "header:X-Signature"},
-  "message_id": ["{json:id}"],
-  "message_type": ["{json:type}"]
-}`
 
 // newest follows the variants that replace the named one.
 function newest(provider: Schemas['Provider'], name: string): string {
   const next = provider.variants.find(v => v.name === name)?.replaced_by
   return next === undefined ? name : newest(provider, next)
+}
+
+// parseSettings throws the error that the API would have for the field.
+function parseSettings(text: string): Record<string, unknown> {
+  try {
+    return JSON.parse(text)
+  } catch (e) {
+    const errors = [{ field: 'settings', detail: `aren’t valid JSON: ${(e as Error).message}` }]
+    throw new ApiError({ type: 'urn:inboxd:problem:invalid', title: 'The request is invalid', status: 422, errors })
+  }
 }
 
 interface Props {
@@ -56,7 +68,7 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
       (v.config ?? []).map(c => [c.name, d['config.' + c.name]?.trim() ?? '']).filter(([, text]) => text !== '')
     )
     const settings = {
-      ...(provider.name === 'hmac' ? parseObject(d['settings']!) : {}),
+      ...(provider.name === 'hmac' ? parseSettings(d['settings']!) : {}),
       ...(Object.keys(config).length > 0 ? { config } : {})
     }
     const given = secrets.flatMap((s, i) => {
@@ -83,28 +95,39 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
     }
     navigate('/start?source=' + name, true)
   })
+
+  const config = mock ? [] : (v.config ?? [])
+  const optional = config.filter(c => !c.required)
+  const hasVariants = offeredVariants(provider).length > 1
+  const needsChoice = hasVariants && provider.default === undefined
+  const foldsVariant = hasVariants && !needsChoice
+  const folded = [...(foldsVariant ? [`Variant: ${variant}`] : []), ...optional.map(labelOf)]
+  const variantField = <VariantField provider={provider} value={variant} set={setVariant} />
   return (
-    <form onSubmit={submit}>
+    <form class="compact" onSubmit={submit}>
       <Vendor of={provider} open />
       {siblings.length === 0 ? null : (
         <AddApp to={siblings}>This form creates another source. A second app can share one that exists.</AddApp>
       )}
-      {alone ? null : (
-        <TextField label="URL of your app" hint="where it takes these webhooks" name="url" type="url" required />
-      )}
-      <label class="wide">
-        Name <small>{own ? 'of the source' : 'part of the URL'}</small>
-        <input
-          value={name}
-          required
-          maxLength={63}
-          pattern="[a-z0-9][a-z0-9_\-]*"
-          title="Lowercase letters, digits, - and _"
-          autocomplete="off"
-          spellcheck={false}
-          onInput={e => setTyped(e.currentTarget.value)}
-        />
-      </label>
+      <div class="pair">
+        {alone ? null : (
+          <ErrorsAt field="url" subject="The URL">
+            <TextField label="URL of your app" hint="where it takes these webhooks" name="url" type="url" required />
+          </ErrorsAt>
+        )}
+        <ErrorsAt field="name" subject="The name">
+          <TextField
+            label="Name"
+            hint={own ? 'of the source' : 'part of the URL'}
+            value={name}
+            required
+            maxLength={63}
+            pattern="[a-z0-9][a-z0-9_\-]*"
+            title="Lowercase letters, digits, - and _"
+            onInput={e => setTyped(e.currentTarget.value)}
+          />
+        </ErrorsAt>
+      </div>
       {exists ? <AddApp to={[name]}>The source {name} exists. For another source, choose another name.</AddApp> : null}
       {prefix === undefined || own || !needsURL ? null : (
         <div class="wide">
@@ -113,75 +136,14 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
             for {vendor}
             {alone ? '' : '; the next step may add a secret token'}
           </small>
-          <Address url={prefix + name} provider={provider.name} vendor={vendor} />
+          <Address url={prefix + name} provider={provider.name} vendor={vendor} brief={!alone} />
         </div>
       )}
-      {provider.variants.length < 2 ? null : (
-        <label class="wide">
-          Variant <small>the kind of webhook, and how inboxd verifies and orders it</small>
-          <select value={variant} onChange={e => setVariant(e.currentTarget.value)}>
-            {provider.variants
-              .filter(v => v.replaced_by === undefined || v.name === provider.default)
-              .map(v => (
-                <option key={v.name} value={v.name}>
-                  {v.name}
-                  {v.replaced_by === undefined ? '' : ` (${v.replaced_by} is recommended)`}
-                </option>
-              ))}
-          </select>
-        </label>
-      )}
-      {provider.name === 'queue' ? (
-        <>
-          <label class="wide">
-            Queue <small>a RabbitMQ, Kafka or NATS URL without a password, or sqs://REGION/ACCOUNT/NAME</small>
-            <input
-              name="queue"
-              type="url"
-              required
-              placeholder="amqps://host/vhost?queue=orders"
-              autocomplete="off"
-              spellcheck={false}
-            />
-          </label>
-          <label class="wide">
-            User <small>optional; for SQS, the access key’s id</small>
-            <input name="username" autocomplete="off" spellcheck={false} />
-          </label>
-          <label class="wide">
-            Password <small>optional; for SQS, the secret access key</small>
-            <input name="password" type="password" autocomplete="off" />
-          </label>
-        </>
-      ) : null}
-      {provider.name === 'hmac' ? (
-        <label class="wide">
-          Request format <small>where the signature, id and type are</small>
-          <textarea name="settings" required spellcheck={false}>
-            {hmacTemplate}
-          </textarea>
-        </label>
-      ) : null}
-      {mock
-        ? null
-        : (v.config ?? []).map(c => (
-            <label class="wide" key={c.name}>
-              {c.name.replaceAll('_', ' ')} <small>{c.about}</small>
-              <input name={'config.' + c.name} required={c.required} autocomplete="off" spellcheck={false} />
-            </label>
-          ))}
-      {mock
-        ? null
-        : secrets.map((s, i) => (
-            <label class="wide" key={s.name}>
-              {provider.name === 'outbox' ? 'URL of its database' : i === 0 ? 'Secret' : s.name.replaceAll('_', ' ')}{' '}
-              <small>
-                {s.about}
-                {s.required && !alone ? '. You can enter it later' : ''}
-              </small>
-              <SecretField name={'secret.' + s.name} long={isLong(provider, variant)} required={s.required && alone} />
-            </label>
-          ))}
+      {needsChoice ? variantField : null}
+      {provider.name === 'queue' ? <QueueFields /> : null}
+      {provider.name === 'hmac' ? <FormatField /> : null}
+      <ConfigFields of={config.filter(c => c.required)} />
+      {mock ? null : <SecretFields provider={provider} variant={v} canWait={!alone} />}
       {secrets.length === 0 || own ? null : (
         <label class="check">
           <input type="checkbox" checked={mock} onChange={() => setMock(!mock)} /> Create a mock, with a generated
@@ -194,11 +156,18 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
           handlers and safeguards myself.
         </label>
       )}
-      <Warnings items={[v.decisions ?? [], v.warnings ?? []].flat()} />
+      {folded.length === 0 ? null : (
+        <Fold title="More settings" hint={folded.join(' · ')}>
+          {foldsVariant ? variantField : null}
+          <ConfigFields of={optional} />
+        </Fold>
+      )}
       <ErrorBox error={exists ? undefined : error} />
-      <button class="primary" disabled={busy || exists}>
-        {alone ? 'Create the source' : 'Connect'}
-      </button>
+      <div class="submit">
+        <button class="primary" disabled={busy || exists}>
+          {alone ? 'Create the source' : 'Connect'}
+        </button>
+      </div>
     </form>
   )
 }

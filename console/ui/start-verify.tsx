@@ -1,7 +1,6 @@
-// A new handler's secret, and the code with which its service verifies a delivery.
+// The code with which a new handler's service verifies a delivery.
 import { type JSX, useState } from 'view'
-import type { Created } from './handler-safeguards'
-import { Copy, OneTimeSecret } from './lib/copy'
+import { Copy } from './lib/copy'
 
 // The lines of docs/receiving.md that verify a delivery.
 const code: Record<string, string> = {
@@ -33,36 +32,24 @@ def genuine(secret, headers, body):  # the body as bytes
     return any(hmac.compare_digest(want, s.encode()) for s in headers.get("webhook-signature", "").split())`
 }
 
-export function Verify({ of: h }: { of: Created }): JSX.Element {
+export function VerifyCode(): JSX.Element {
   const [language, setLanguage] = useState('Go')
   return (
-    <>
-      <p>
-        <b>{h.handler.name}</b>
+    <details>
+      <summary>Code that verifies a delivery</summary>
+      <p class="languages">
+        <select aria-label="Language" value={language} onChange={e => setLanguage(e.currentTarget.value)}>
+          {Object.keys(code).map(l => (
+            <option key={l} value={l}>
+              {l}
+            </option>
+          ))}
+        </select>{' '}
+        <Copy text={code[language]!} label="Copy the code" lines />
       </p>
-      <p>{h.summary}</p>
-      <p>
-        {h.handler.as_provider
-          ? 'inboxd also signs deliveries with this secret, which your app doesn’t have to check:'
-          : 'inboxd signs with this secret. Add it to your service’s configuration:'}
-      </p>
-      <OneTimeSecret text={h.secret} label="Copy the secret" />
-      <details>
-        <summary>Code that verifies a delivery</summary>
-        <p class="languages">
-          <select aria-label="Language" value={language} onChange={e => setLanguage(e.currentTarget.value)}>
-            {Object.keys(code).map(l => (
-              <option key={l} value={l}>
-                {l}
-              </option>
-            ))}
-          </select>{' '}
-          <Copy text={code[language]!} label="Copy the code" lines />
-        </p>
-        <pre class="code" tabIndex={0}>
-          {code[language]}
-        </pre>
-      </details>
-    </>
+      <pre class="code" tabIndex={0}>
+        {code[language]}
+      </pre>
+    </details>
   )
 }

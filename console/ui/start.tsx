@@ -1,18 +1,18 @@
 // The set-up page: four steps from choosing a provider to its first delivered event.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
-import { Missed } from './handler-missed'
+import { HandlerResult, Summary } from './handler-result'
 import type { Created } from './handler-safeguards'
 import { capital } from './lib/format'
 import { lazy } from './lib/lazy'
 import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { link, navigate } from './lib/router'
-import { Address, useProvider, Warnings } from './provider'
+import { useProvider } from './provider'
 import type { Me } from './signin'
+import { decisionWarning, SourceResult } from './start-address'
 import { ProviderStep } from './start-provider'
 import { fetchedKinds, SourceStep } from './start-source'
-import { Verify } from './start-verify'
 import { WatchStep } from './start-watch'
 
 const HandlerStep = lazy(async () => (await import('./on-demand')).HandlerStep)
@@ -32,6 +32,8 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
   const made = connected?.source ?? source.data // only the first has the path token
   const vendor = provider === undefined ? '' : provider.name === 'hmac' ? 'the sender' : provider.facts.vendor
   const own = provider !== undefined && fetchedKinds.includes(provider.name)
+  const isFormShown = provider !== undefined && made === undefined // it needs the room of the later steps' hints
+  const decision = provider && made && decisionWarning({ source: made, provider, connected }) // shown with the URL
   if (!me.may('admin'))
     return (
       <div class="start">
@@ -45,11 +47,13 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
     <div class="start">
       <header class="top">
         <h1>Connect a provider</h1>
-        <p>After four steps, inboxd verifies and stores the provider’s events and delivers them to your service.</p>
+        {provider === undefined ? (
+          <p>After four steps, inboxd verifies and stores the provider’s events and delivers them to your service.</p>
+        ) : null}
       </header>
       <ErrorBox error={source.error} />
       <ol class="path">
-        <Step word="Choose the sender" state={provider === undefined ? 'now' : 'past'}>
+        <Step word="Choose the sender" state={provider === undefined ? 'now' : 'past chosen'}>
           {provider === undefined ? (
             <ProviderStep choose={setChosen} own={me.everything} />
           ) : (
@@ -74,26 +78,18 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
             </p>
           ) : made === undefined ? (
             <SourceStep key={provider.name} provider={provider} vendor={vendor} connected={setLatest} />
-          ) : made.url === undefined ? (
-            <p>
-              <b>{made.name}</b>
-            </p>
           ) : (
-            <>
-              <p>
-                {whereToEnter(vendor, connected)}
-                {connected && made.access.path_token ? ' Its secret token is shown only once.' : ''}
-              </p>
-              <Address url={made.url} provider={made.provider} vendor={vendor} parameter={made.secret_parameter} />
-            </>
+            <SourceResult source={made} provider={provider} vendor={vendor} connected={connected} />
           )}
         </Step>
         <Step word="Add a handler" state={made === undefined ? 'later' : handled ? 'past' : 'now'}>
           {made === undefined ? (
-            <p class="hint">A handler is a URL of your service. If it fails, messages are kept and retried.</p>
+            !isFormShown && (
+              <p class="hint">A handler is a URL of your service. If it fails, messages are kept and retried.</p>
+            )
           ) : connected !== undefined ? (
             <>
-              <p>{connected.summary}</p>
+              <Summary text={connected.summary} warnings={connected.warnings?.filter(text => text !== decision)} />
               <details>
                 <summary>Show the settings</summary>
                 <ul class="facts-list">
@@ -107,9 +103,8 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
                   ))}
                 </ul>
               </details>
-              <Warnings items={connected.warnings} />
               {me.everything ? (
-                <p>
+                <p class="aside">
                   Before you go live, check the{' '}
                   <a class="link" href={link('/system')}>
                     missing safeguards
@@ -129,15 +124,16 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
             </p>
           ) : (
             <>
-              <Verify of={handler} />
-              <Warnings items={handler.warnings} />
-              <Missed handler={handler.handler.name} />
+              <p>
+                <b>{handler.handler.name}</b>
+              </p>
+              <HandlerResult of={handler} />
             </>
           )}
         </Step>
         <Step word="Receive the first event" state={made === undefined || !handled ? 'later' : 'now'}>
           {made === undefined || !handled ? (
-            <p class="hint">Ping your service first, then trigger an event at the provider.</p>
+            !isFormShown && <p class="hint">Ping your service first, then trigger an event at the provider.</p>
           ) : (
             <WatchStep
               own={own ? made : undefined}
@@ -163,12 +159,4 @@ function Step({ word, state, children }: { word: string; state: string; children
       {children as JSX.Element}
     </li>
   )
-}
-
-// whereToEnter says whether the source's URL belongs in the provider's dashboard, in the app, or in both.
-function whereToEnter(vendor: string, connected: Schemas['Connected'] | undefined): string {
-  const url = connected?.choices.find(choice => choice.setting === 'url')
-  if (url?.value === 'from the app') return url.reason
-  const atVendor = `Enter this URL at ${vendor}. If your app has an endpoint there, edit it, so that its secret stays.`
-  return url === undefined ? atVendor : `${atVendor} ${url.reason}`
 }

@@ -314,6 +314,7 @@ interface Events {
   PointerMove: PointerEvent
   PointerUp: PointerEvent
   Submit: SubmitEvent
+  Toggle: Event
 }
 type Texts =
   | 'autocomplete'

@@ -1,9 +1,11 @@
 // Parts of forms.
 import { type ComponentChildren, type JSX, useState } from 'view'
 import type { ApiError } from '../api'
+import { showAtFields } from './field-errors'
 import { ErrorBox } from './page'
 
-// useSubmit returns a form's submit handler, its last error, and whether a submission is in flight.
+// useSubmit returns a form's submit handler, its last error, and whether a submission is in flight. The
+// error omits what an ErrorsAt in the form shows.
 export function useSubmit(act: (fields: Record<string, string>, form: FormData) => Promise<unknown>): {
   submit: (e: Event) => void
   error: ApiError | undefined
@@ -13,11 +15,14 @@ export function useSubmit(act: (fields: Record<string, string>, form: FormData) 
   const [busy, setBusy] = useState(false)
   const submit = (e: Event) => {
     e.preventDefault()
-    setError(undefined)
+    const element = e.currentTarget as HTMLFormElement
+    const show = (failure?: ApiError) => setError(showAtFields(element, failure))
+    show(undefined)
     setBusy(true)
-    const form = new FormData(e.currentTarget as HTMLFormElement)
+
+    const form = new FormData(element)
     act(Object.fromEntries(form) as Record<string, string>, form)
-      .catch(setError)
+      .catch(show)
       .finally(() => setBusy(false))
   }
   return { submit, error, busy }

@@ -38,8 +38,8 @@ func subjectOf(name string) string {
 	case "erasure", "failing-app", "lookup", "messages", "outage", "parked", "retry", "selection", "charts", "overview",
 		"replay-failed", "scans":
 		return "operating"
-	case "alerts", "as-provider", "bursts", "connect", "first", "gaps", "handlers", "listeners", "placeholder", "pull",
-		"second-app", "transform", "ways":
+	case "alerts", "as-provider", "bursts", "connect", "first", "forms", "gaps", "handlers", "listeners", "placeholder",
+		"pull", "second-app", "transform", "ways":
 		return "setup"
 	}
 	return "pages"
