@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,7 +28,7 @@ const (
 	othersEvery   = time.Second
 	othersTimeout = 3 * time.Second
 
-	startPoll = 50 * time.Millisecond // of a request that waits in afterStart
+	leadingTimeout = 3 * time.Second // an instance tries the lease each second
 )
 
 // beginBehindGate prepares the answers that need no database, and leaves the rest of the start until the gate opens.
@@ -64,35 +63,28 @@ func (g *Gateway) finishStart(ctx context.Context) error {
 	if !opened {
 		return nil
 	}
-	g.otherReceives.Store(false)
+	wasAlone := !g.otherReceives.Swap(false)
 	if g.reporter != nil { // otherwise the alarm could go out as soon as it knows its handlers, for a failure that is over
 		g.reporter.Note(health.TaskDatabase, time.Now(), nil)
 		g.reporter.Note(health.TaskReport, time.Now(), nil)
 	}
 	g.cfg.Log.Info().Msg("this instance now uses the database")
-	return g.readDatabase(ctx)
+	if err := g.readDatabase(ctx); err != nil {
+		return err
+	}
+	if wasAlone && g.leading != nil {
+		g.awaitLeading(ctx)
+	}
+	return nil
 }
 
-// afterStart lets requests wait for finishStart, because a script sends its first command as soon as /readyz passes.
-// They get their 503 at once if the database is down. A request without credentials needs no database, and inboxd's
-// commands begin with one.
-func (g *Gateway) afterStart(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		hasCredentials := r.Header.Get("Authorization") != "" || r.Header.Get("Cookie") != ""
-		if hasCredentials && g.starting.Load() {
-			ctx, cancel := context.WithTimeout(r.Context(), startgate.APIPatience)
-			g.awaitStart(ctx)
-			cancel()
-		}
-		next.ServeHTTP(w, r)
-	})
-}
-
-func (g *Gateway) awaitStart(ctx context.Context) {
-	for g.starting.Load() {
-		err := g.readiness.ready(ctx)
-		databaseWorks := err == nil || errors.Is(err, startgate.ErrClosed)
-		if !databaseWorks || !periodic.Sleep(ctx, startPoll) {
+// awaitLeading gives the instance time to take the leader's lease. A doctor that has waited for the start would
+// otherwise report that nothing is delivered.
+func (g *Gateway) awaitLeading(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, leadingTimeout)
+	defer cancel()
+	for !g.leading() {
+		if !periodic.Sleep(ctx, startPoll) {
 			return
 		}
 	}

@@ -95,7 +95,7 @@ func TestTheAPIDoesNotWaitForADatabaseThatIsDown(t *testing.T) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	g.awaitStart(ctx)
+	g.awaitStart(ctx, func() bool { return true })
 	if ctx.Err() != nil {
 		t.Error("the request has waited for as long as it could")
 	}

@@ -90,6 +90,7 @@ type Gateway struct {
 
 	spool       *spool.Spool // nil without --spool or the role ingest, like sourcesCopy
 	sourcesCopy *sourcesCopy
+	spoolPassed atomic.Bool // its latest check; false before the first
 
 	catalog     *providers.Catalog
 	evaluator   *expression.Evaluator

@@ -29,7 +29,7 @@ func (g *Gateway) openPublic(context.Context) (err error) {
 	}
 	g.readiness.db.Announce(g.PublicURL(), Hostname())
 	g.senders = append(g.senders, func(ctx context.Context) error {
-		return g.serve(ctx, g.public, mux(g.publicRoutes()))
+		return g.serve(ctx, g.public, g.afterStart(g.missesSpool, mux(g.publicRoutes())))
 	})
 	return nil
 }
@@ -50,7 +50,8 @@ func (g *Gateway) openAdmin(context.Context) (err error) {
 		Do: func(ctx context.Context) error { return g.scrapeTokens.forget(ctx, g.db) },
 	})
 	g.components = append(g.components, func(ctx context.Context) error {
-		return g.serve(ctx, g.admin, stripOptionalPrefix(g.adminPrefix(), mux(g.adminRoutes(ctx.Done()))))
+		routes := g.afterStart(callsAPI, mux(g.adminRoutes(ctx.Done())))
+		return g.serve(ctx, g.admin, stripOptionalPrefix(g.adminPrefix(), routes))
 	})
 	return nil
 }

@@ -68,7 +68,7 @@ func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
 	if !g.hasRole("admin") {
 		return routes
 	}
-	server := g.afterStart(g.api(guesses, draining))
+	server := g.api(guesses, draining)
 	home, pages := console.Home(g.adminPrefix()), console.Below(g.adminPrefix())
 	return append(routes, []route{
 		{"", "/api/v1/*", server},                // inboxd's commands and operators' programs

@@ -75,6 +75,7 @@ func (g *Gateway) openSpool(ctx context.Context) error {
 			return mark.HeldBy != "", err
 		},
 		Checked: func(began time.Time, err, unfit error) {
+			g.spoolPassed.Store(err == nil)
 			g.reporter.Note(health.TaskSpoolWrite, began, err)
 			g.reporter.Note(health.TaskSpoolOrder, began, unfit)
 		},

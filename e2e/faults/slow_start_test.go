@@ -4,8 +4,10 @@ package faults_test
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/http/httptrace"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -38,8 +40,8 @@ func (w *spoolWorld) lockTable(t *testing.T, table, mode string) (unlock func())
 	return unlock
 }
 
-// getInBackground sends a request to the API. sent is closed when the request has been written.
-func getInBackground(t *testing.T, i *rig.Instance, path string) (sent <-chan struct{}, answered <-chan error) {
+// sendInBackground returns when send has written its request. The channel then gets its result.
+func sendInBackground(t *testing.T, send func(context.Context) error) <-chan error {
 	t.Helper()
 	wrote := make(chan struct{})
 	result := make(chan error, 1)
@@ -49,10 +51,28 @@ func getInBackground(t *testing.T, i *rig.Instance, path string) (sent <-chan st
 	})
 	go func() {
 		defer notify()
-		_, err := rig.Operators{URL: i.Admin, Token: i.Token}.Call(ctx, http.MethodGet, path, nil, nil)
-		result <- err
+		result <- send(ctx)
 	}()
-	return wrote, result
+	<-wrote
+	return result
+}
+
+// postInBackground sends a webhook that is signed like the shop's. Its result is an error unless it gets 200.
+func postInBackground(t *testing.T, i *rig.Instance, source string) <-chan error {
+	t.Helper()
+	return sendInBackground(t, func(ctx context.Context) error {
+		request := rig.ShopRequest(ctx, i.Public, "waiting", []byte("{}"))
+		request.URL.Path = "/in/" + source
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		if response.StatusCode != http.StatusOK {
+			return errors.New(response.Status)
+		}
+		return nil
+	})
 }
 
 // TestSlowApplyHoldsMessagesBack: the schema is current, so only the gate keeps the instance from storing a message
@@ -63,28 +83,60 @@ func TestSlowApplyHoldsMessagesBack(t *testing.T) {
 	_ = first.Stop()
 	app := rig.NewDownstream(t, nil)
 	file := rig.YAMLFile(t, "inboxd.yaml", `
-sources: [{name: later, provider: github, secrets: ["***"]}]
+sources:
+  - name: later
+    provider: hmac
+    secrets: ["`+rig.ShopSecret+`"]
+    settings: {signature: {in: "header:X-Signature"}, message_id: ["{header:X-Id}"]}
 handlers: [{name: books, url: "`+app.URL+`", sources: [shop]}]`)
 	unlock := w.lockTable(t, "handler", "EXCLUSIVE")
 
 	i, log := w.serve(t, w.URL, "--secret-keys", rig.SecretKeys, "--apply", file)
 	mustSpool(t, i, "shop", "m1", "{}")
-	if status, _ := postTo(t, i, "later", "m2", "{}"); status != http.StatusServiceUnavailable {
-		t.Errorf("a source that the file is about to create answers %d, want 503", status)
-	}
 	if n := w.Count(t, `SELECT count(*) FROM inbox_message`); n != 0 {
 		t.Errorf("%d messages were stored before the file was applied", n)
 	}
-	sent, answered := getInBackground(t, i, "/sources/later")
-	<-sent
+
+	var findings struct {
+		Items []struct{ Kind, Problem string }
+	}
+	examined := sendInBackground(t, func(ctx context.Context) error {
+		_, err := rig.Operators{URL: i.Admin, Token: i.Token}.Call(ctx, http.MethodGet, "/findings", nil, &findings)
+		return err
+	})
+	posted := postInBackground(t, i, "later")
 	mustSpool(t, i, "shop", "m1", "{}")
 	unlock()
-	if err := <-answered; err != nil {
+	if err := <-posted; err != nil {
+		t.Errorf("the webhook for the file's source hasn't waited for it: %v", err)
+	}
+	if err := <-examined; err != nil {
 		t.Errorf("the API hasn't waited for the file: %v", err)
+	}
+	for _, f := range findings.Items {
+		if f.Kind == "no_leader" {
+			t.Errorf("the API has answered before the instance could lead: %s", f.Problem)
+		}
 	}
 	rig.Eventually(t, "the file's handler gets the message", func() bool { return app.Distinct() == 1 })
 	if strings.Contains(log.String(), "a background task has failed") {
 		t.Errorf("the wait was logged as a failure:\n%s", log)
+	}
+}
+
+func TestWebhooksWaitIfTheSpoolFails(t *testing.T) {
+	t.Parallel()
+	w, first := newShopWithSpool(t)
+	_ = first.Stop()
+	w.folder = filepath.Join(rig.YAMLFile(t, "file.yaml", ""), "spool") // a file can't have a folder
+	unlock := w.lockTable(t, "goose_db_version", "ACCESS EXCLUSIVE")
+
+	i, _ := w.serve(t, w.URL, "--secret-keys", rig.SecretKeys, "--migrate", "--commit-timeout=1m")
+	posted := postInBackground(t, i, "shop")
+	awaitStatus(t, i, "/readyz", http.StatusServiceUnavailable)
+	unlock()
+	if err := <-posted; err != nil {
+		t.Errorf("the webhook hasn't waited for the migration: %v", err)
 	}
 }
 

@@ -155,7 +155,6 @@ func TestMigrationFailsAfterWaiting(t *testing.T) {
 	t.Parallel()
 	u := newBlockedUpgrade(t, `ALTER TABLE delivery ADD COLUMN excused boolean`)
 	i, serve := u.serve(t, "--spool", "file://"+t.TempDir())
-	rig.PostOne(t, i, "m1", http.StatusServiceUnavailable) // the source is unknown
 	i.Token = u.Token
 	i.Expect(t, 1, "doctor", "until --migrate and --apply have ended")
 

@@ -41,7 +41,7 @@ type DoctorCommand struct {
 const checkTimeout = 15 * time.Second
 
 // findingsTimeout outlasts the wait of an instance that is migrating, whose answer then names that cause.
-const findingsTimeout = startgate.APIPatience + 3*time.Second
+const findingsTimeout = startgate.Patience + 3*time.Second
 
 // Run prints the findings.
 func (cmd *DoctorCommand) Run(ctx context.Context, c *cli.IO) error {
@@ -205,6 +205,10 @@ func (cmd *DoctorCommand) explain(err error) inbox.Finding {
 		f.Effect = "If no instance is running, providers get no response and nothing is delivered. If an instance " +
 			"runs at another address, set INBOXD_API to its URL."
 		f.Commands = []string{plainServe}
+		if !failed { // the connection was accepted, or packets are dropped
+			f.Effect += " An instance without a spool doesn't answer until --migrate and --apply have ended, so " +
+				"read its log before you start another."
+		}
 	case refusal.Status == http.StatusUnauthorized || refusal.Status == http.StatusForbidden:
 		f.Kind, f.Problem = tokenRefused, "inboxd's API refuses the token: "+reason+"."
 		if cmd.Token == "" {

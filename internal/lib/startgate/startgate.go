@@ -19,9 +19,9 @@ var ErrClosed error = skipped{
 	dberr.New("this instance doesn't use the database until --migrate and --apply have ended; see its log"),
 }
 
-// APIPatience is how long a request of the API waits for a closed gate. The server must read the request's body
-// afterwards, within 30 s of its arrival.
-const APIPatience = 20 * time.Second
+// Patience is how long a request that needs the database waits for a closed gate. The server must read the request's
+// body afterwards, within 30 s of its arrival.
+const Patience = 20 * time.Second
 
 type skipped struct{ error }
 
