@@ -22,8 +22,9 @@ facts:
       If your app has a route for each topic, such as /webhooks/app/uninstalled, give connect
       --to 'https://app.example/webhooks/{type}'. Then run inboxd handlers change NAME --type-in-url.
     - >-
-      Leave app/uninstalled out when you replay delivered events, for example by choosing the others with --type. If the
-      shop has installed your app again, the app would delete its new session.
+      Leave app/uninstalled out when you replay delivered events, with --expression 'message_type != "app/uninstalled"'.
+      If the shop has installed your app again, the app would delete its new session. The repair of a broken order can
+      also send that event, after a replay of shop/update, so read its --dry-run first.
     - The variants that begin with deliveries- deliver an event twice if two subscriptions report it.
     - >-
       Variant deliveries-by-order orders an order's edits, transactions, fulfillments, refunds and disputes with it, and
@@ -42,7 +43,8 @@ facts:
       message has an ordering key.
     - >-
       An Event of over 5 MB reportedly has only a payload_url, which expires. Your app may then be unable to use a late
-      retry or a replay. Variant events-by-object accepts 5 MiB, unless the source has its own --body-limit.
+      retry or a replay. Variant events-by-object accepts 5 MiB, unless the source has its own --body-limit. connect has
+      given 4 MiB to sources with events-by-resource, so raise that when you change the variant.
     - >-
       Detail: Variant events-by-object has ordering keys for the topics Article, Blog, Collection, Company, Customer,
       FulfillmentOrder, InventoryItem, InventoryShipment, InventoryTransfer, Location, MetafieldDefinition, Metaobject,
