@@ -21,8 +21,9 @@ import (
 var longestLease = (&inbox.Handler{Timeout: 10 * time.Minute}).Lease()
 
 const (
-	// latestNow is the latest time that may have been the present when it was stored.
-	latestNow = `now() + ` + pg.ClockSlack
+	// latestNow is the latest time that may have been the present when it was stored. now() would be the start of the
+	// transaction, which may have waited for a lock since.
+	latestNow = `statement_timestamp() + ` + pg.ClockSlack
 
 	// delayEnd is the end of the delay of a delivery d. It is NULL if that was counted from a future time.
 	delayEnd = `CASE WHEN d.received_at <= ` + latestNow + ` THEN d.not_before END`
@@ -105,6 +106,13 @@ SET attempted_at = least(attempted_at, now()),
 WHERE handler_id = ANY (ARRAY (
     SELECT handler_id FROM handler_activity WHERE greatest(attempted_at, done_at, failed_at) > ` + latestNow + `
     FOR UPDATE SKIP LOCKED))`
+
+	// resetFutureTallies lets a finding about refused requests end, because its incident would hide the next one.
+	resetFutureTallies = `
+UPDATE tally
+SET first_at = least(first_at, now()), last_at = now(),
+    many_since = CASE WHEN many_since > now() THEN now() ELSE many_since END
+WHERE ctid = ANY (ARRAY (SELECT ctid FROM tally WHERE last_at > now() + @skew::interval FOR UPDATE SKIP LOCKED))`
 )
 
 // resetPage is the maximum number of claims that one call to resetFutureTimes resets.
@@ -152,6 +160,7 @@ func (s *Store) resetFirstFutureTimes(ctx context.Context) (wasAhead bool, failu
 		batch.Queue(resetFutureBreakers)
 		batch.Queue(resetFutureTraffic)
 		batch.Queue(resetFutureActivity)
+		batch.Queue(resetFutureTallies, pgx.StrictNamedArgs{"skew": pg.ClockSkew}) // instances estimate these times
 	})
 	return wasAhead || failures > 0, failures, err
 }

@@ -7,7 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/delivery"
+	"github.com/inboxd/inboxd/internal/pg"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 
@@ -67,6 +71,12 @@ UPDATE delivery SET next_retry_time = @ahead + interval '30 min', asked_until = 
 WHERE status = 'FAILED'`,
 			holds(`delivery WHERE next_retry_time = asked_until AND asked_until = last_failed_at + interval '30 min'
 AND last_failed_at <= now()`),
+		},
+		{
+			"refused requests", `
+INSERT INTO tally (source_id, handler_id, kind, total, first_at, last_at)
+SELECT id, 0, 'refused', 1, @ahead, @ahead FROM source`,
+			holds(`tally WHERE greatest(first_at, last_at) <= now()`),
 		},
 		{
 			"a handler's latest success", `
@@ -245,16 +255,56 @@ func TestADelayFromAFutureTimeHoldsNoKey(t *testing.T) {
 	}
 }
 
+// TestASlowTransactionKeepsADelay: a message that is newer than the transaction doesn't come from the future.
+func TestASlowTransactionKeepsADelay(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.KeepOrder(t, inbox.WhenParkedSkip)
+	f.MustInsert(t, f.Ordered("first", "a"))
+	err := pgx.BeginFunc(t.Context(), f.Pool, func(tx pgx.Tx) error {
+		for isOld := false; !isOld; {
+			err := tx.QueryRow(t.Context(), `SELECT clock_timestamp() > now() + `+pg.ClockSlack).Scan(&isOld)
+			if err != nil {
+				return err
+			}
+		}
+		m := f.Ordered("second", "a")
+		m.Routes[0].Delay = time.Hour
+		f.MustInsert(t, m)
+		lanes := []inbox.Lane{{HandlerID: f.HandlerID, SourceID: f.SourceID, OrderingKey: "a"}}
+		return delivery.InLanes(t.Context(), tx, lanes, func() error {
+			_, err := tx.Exec(t.Context(), `
+WITH first AS (DELETE FROM delivery WHERE status = 'PENDING' RETURNING *)
+INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, result)
+SELECT id, handler_id, source_id, received_at, now(), 'DISCARDED' FROM first`)
+			return err
+		})
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f.Value(t, `SELECT count(*) FROM delivery WHERE status = 'PENDING' AND next_retry_time = not_before`) != 1 {
+		t.Error("the second message doesn't wait for its delay")
+	}
+}
+
 // TestAStateFromTheFutureSupersedesNoLaterOne is about states without an event time.
 func TestAStateFromTheFutureSupersedesNoLaterOne(t *testing.T) {
 	t.Parallel()
 	f := newLatestFixture(t)
 	f.MustInsert(t, f.latest("accepted", "a", 0, 0, false))
 	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
-	f.MustInsert(t, f.latest("waiting", "b", 0, 0, false))
+	f.MustInsert(t, f.latest("failed", "b", 0, 0, false))
+	f.MustRecord(t, storetest.Failed(f.MustClaim(t, 1)[0]))
+	f.MustInsert(t, f.latest("waiting", "c", 0, 0, false))
 	putAhead(t, f.Fixture)
 	f.Exec(t, `UPDATE latest_state SET received_at = received_at + interval '8 h'`)
 
-	f.MustInsert(t, f.latest("later a", "a", 0, 0, false), f.latest("later b", "b", 0, 0, false))
-	f.wantUnfinished(t, "later a", "later b")
+	for _, key := range []string{"a", "b", "c"} {
+		f.MustInsert(t, f.latest("later "+key, key, 0, 0, false))
+	}
+	f.wantUnfinished(t, "later a", "later b", "later c")
+	if n := f.Value(t, `SELECT count(*) FROM latest_state WHERE id > 0 AND received_at > now()`); n > 0 {
+		t.Errorf("%d accepted states would be the newest again when their time has come", n)
+	}
 }

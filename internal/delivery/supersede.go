@@ -37,7 +37,8 @@ SELECT count(*) FROM (` + givenObjects + `) AS g
 CROSS JOIN LATERAL (SELECT FROM delivery AS d WHERE ` + ofObject + ` AND d.status <> 'PROCESSING' FOR UPDATE) AS d`
 
 	readObjects = `
-SELECT now(), g.handler_id, g.source_id, g.state_key, (SELECT late <> 'ignore' FROM handler WHERE id = g.handler_id),
+SELECT now(), ` + latestNow + `,
+       g.handler_id, g.source_id, g.state_key, (SELECT late <> 'ignore' FROM handler WHERE id = g.handler_id),
        s.id, CASE WHEN s.id > 0 THEN s.received_at END, s.event_at, s.overlap_seq,
        coalesce(d.id, 0), d.received_at, d.event_at, coalesce(d.status, ''), coalesce(d.ordering_key, ''),
        coalesce(d.claim_seq, 0), (d.replay_no > 0) IS TRUE, d.requested IS TRUE,
@@ -110,13 +111,13 @@ func loadObjects(ctx context.Context, tx pgx.Tx, ids []ObjectID) (_ map[ObjectID
 			key []byte
 		)
 		_, err := pgx.ForEachRow(rows, []any{
-			&now, &o.handler, &o.source, &key, &o.detectsLate,
+			&now, &o.latestNow, &o.handler, &o.source, &key, &o.detectsLate,
 			&o.accepted.id, pg.Nullable(&o.accepted.receivedAt), pg.Nullable(&o.accepted.eventAt), &o.overlapSeq,
 			&d.id, pg.Nullable(&d.receivedAt), pg.Nullable(&d.eventAt), &d.status, &d.lane, &d.claimSeq, &d.replay,
 			&d.requested, pg.Nullable(&d.notBefore), pg.Nullable(&d.due),
 		}, func() error {
-			o.accepted.checkClock(now)
-			d.checkClock(now)
+			o.checkClock(&o.accepted)
+			o.checkClock(&d.state)
 			if o.key = string(key); objects[o.ObjectID] == nil {
 				objects[o.ObjectID] = new(o)
 			}
@@ -155,16 +156,18 @@ func (s *Store) settle(ctx context.Context, tx pgx.Tx, ids []ObjectID, ended map
 		repeat  []*object
 	)
 	for _, o := range objects {
-		if attempts := ended[o.ObjectID]; len(attempts) > 0 {
-			for i := range attempts {
-				attempts[i].checkClock(now)
-			}
-			if o.noteAttempts(attempts) {
-				repeat = append(repeat, o)
-			}
-			changes.objects = append(changes.objects, *o)
+		attempts := ended[o.ObjectID]
+		for i := range attempts {
+			o.checkClock(&attempts[i].state)
+		}
+		if o.noteAttempts(attempts) {
+			repeat = append(repeat, o)
 		}
 		superseded := o.superseded()
+		forgot := o.forgetStateAhead()
+		if forgot || len(attempts) > 0 {
+			changes.objects = append(changes.objects, *o)
+		}
 		for d, newer := range superseded {
 			changes.superseded = append(changes.superseded, stateChange{d, o.ObjectID, newer})
 		}

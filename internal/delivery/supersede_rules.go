@@ -25,14 +25,8 @@ func ObjectOf(handler, source int64, key string) ObjectID { return ObjectID{hand
 type state struct {
 	id                  int64
 	receivedAt, eventAt time.Time
-	isAhead             bool // receivedAt is in the future, because the clock was ahead
+	isAhead             bool // it has only receivedAt, and that is in the future, because the clock was ahead
 }
-
-// clockSlack is pg.ClockSlack.
-const clockSlack = time.Second
-
-// checkClock sets isAhead.
-func (s *state) checkClock(now time.Time) { s.isAhead = s.receivedAt.After(now.Add(clockSlack)) }
 
 // compare orders states by age. Equal event times compare as equal. The zero state is older than all others.
 func (s state) compare(o state) int {
@@ -84,6 +78,23 @@ type object struct {
 	overlapSeq  int64 // claims up to this one were in flight together with an older state
 	detectsLate bool
 	deliveries  []*stateDelivery
+	latestNow   time.Time // as of the reading
+}
+
+// checkClock sets isAhead.
+func (o *object) checkClock(s *state) {
+	s.isAhead = s.eventAt.IsZero() && s.receivedAt.After(o.latestNow)
+}
+
+// forgetStateAhead forgets an accepted state that is ahead, once a later one has arrived. When its time has come, it
+// would look like the newer one. forgetStateAhead reports whether it has changed the object.
+func (o *object) forgetStateAhead() bool {
+	follows := func(d *stateDelivery) bool { return !d.isAhead && d.id > o.accepted.id }
+	if !o.accepted.isAhead || !slices.ContainsFunc(o.deliveries, follows) {
+		return false
+	}
+	o.accepted = state{}
+	return true
 }
 
 // noteAttempts updates the object. It reports whether the accepted state must be sent again, because an older one may
@@ -109,7 +120,7 @@ func (o *object) noteAttempts(ended []stateAttempt) (repeat bool) {
 //
 // A PROCESSING delivery never gives way. One that was claimed earlier gives way only to an accepted state, because the
 // handler may refuse the newer one. If the handler detects late arrivals, a state that may turn out to be late is left
-// to that setting.
+// to that setting. A state that is ahead gives way to any later one, for the reason in forgetStateAhead.
 func (o *object) superseded() map[*stateDelivery]int64 {
 	var newest, newestFresh state
 	for _, d := range o.deliveries {
@@ -124,7 +135,7 @@ func (o *object) superseded() map[*stateDelivery]int64 {
 		case d.requested, d.status == inbox.Processing:
 		case d.isFresh() && mayBeLate:
 			by = newestFresh
-		case d.isFresh():
+		case d.isFresh(), d.isAhead:
 			by = newer(newest, o.accepted)
 		case !mayBeLate:
 			by = o.accepted

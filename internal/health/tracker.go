@@ -15,7 +15,8 @@ type Tracker struct {
 	warning, critical span                 // warning includes critical trouble
 	refreshedAt       time.Time            // of the stored summary
 	kinds             map[string]time.Time // since when the trouble has had each kind of finding that the incident lacks
-	downAt            time.Time            // when no message last got through; at first, when the tracking began
+	followedAt        time.Time
+	downAt            time.Time // when no message last got through; at first, when the tracking began
 }
 
 // newOutageAfter is how long messages must have got through before another outage is announced in the same incident. An
@@ -33,7 +34,8 @@ func (s *span) see(t tally.Trouble, counts bool, now time.Time) {
 		s.since = time.Time{}
 		return
 	}
-	s.since, s.until = instant.EarliestSet(s.since, now), instant.Latest(s.until, t.Until)
+	s.since = instant.EarliestSet(s.since, now)
+	s.until = instant.Latest(s.until, instant.Earliest(t.Until, now)) // t has stored times, which may be ahead
 }
 
 // hasLasted reports whether the trouble has lasted long enough for an incident.
@@ -47,6 +49,11 @@ func (s *span) hasLasted(t tally.Trouble, now time.Time) bool {
 // An incident opens or becomes critical when the trouble has lasted a minute. It becomes a warning or closes when that
 // trouble has been over for a minute. So neither a restart nor a handler that comes and goes wakes anybody twice.
 func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next Incident, changed bool) {
+	clockWasAhead := tr.followedAt.Sub(now) > patience
+	if clockWasAhead { // with its times, the incident would stay open, and hide the next outage
+		*tr = Tracker{}
+	}
+	tr.followedAt = now
 	tr.observe(open, t, now)
 	newKinds := tr.observeKinds(open, t, now)
 	_, sudden := tr.kinds[t.Sudden]
