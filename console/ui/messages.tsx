@@ -8,10 +8,11 @@ import { useKeys } from './lib/keys'
 import { useGet } from './lib/load'
 import { ErrorBox, Loading, stoppedText } from './lib/page'
 import { link, navigate } from './lib/router'
-import { MessageStatus, Status, statuses } from './lib/status'
+import { MessageStatus, statuses } from './lib/status'
 import { justAfter, Time } from './lib/time'
 import { maxSelected, useMessageList } from './message-list'
 import { maxLiveRows, useTail, withUpdates } from './message-stream'
+import { HandlersLine } from './messages-handlers'
 import { LookupNotes, Matched } from './messages-lookup'
 import { EmptyList, More, SearchProgress } from './messages-search'
 import { Selection } from './messages-selection'
@@ -243,7 +244,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
                     <Time at={m.received_at} />
                   </td>
                   <td class="main">
-                    <a href={link('/messages/' + m.id)}>
+                    <a href={link('/messages/' + m.id)} title={m.message_type}>
                       {m.message_type === '' ? <i>no type</i> : short(m.message_type)}
                     </a>
                     {m.test ? <span class="tag">test</span> : null}
@@ -255,12 +256,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
                     <a href={link('/messages', { source: m.source })}>{m.source}</a>
                   </td>
                   <td class="to">
-                    {m.deliveries?.map(d => (
-                      <a key={d.handler} href={link('/messages', { handler: d.handler })}>
-                        <Status of={d.status} label={d.handler} />
-                        {d.response_status ? <code title="Last response status">{d.response_status}</code> : null}
-                      </a>
-                    ))}
+                    <HandlersLine of={m} />
                   </td>
                   <td class="key">
                     <Key m={m} />
