@@ -98,7 +98,8 @@ async function takeAll(page) {
   await inboxd('send shop --count 2')
   await until(async () => (await inboxd('handlers list')).includes('failing'))
   await page.goto('/console/handlers/books')
-  await button('Retry all…').waitFor()
+  await button('Retry all').waitFor()
+  await page.getByText('the service is being restarted').first().waitFor()
   await take('recover-from-an-outage')
 
   answer = [200]

@@ -22,6 +22,7 @@ test('an admin lets inboxd sign as the provider, and is told where it can’t', 
   await page.getByText('signed with the secret of the source payments').waitFor()
 
   await page.getByRole('link', { name: 'Open app' }).click()
+  await page.getByRole('tab', { name: 'Settings' }).click()
   await page.getByText('only the provider has the private key').waitFor()
   await page.getByRole('button', { name: 'Change…', exact: true }).click()
   await page.getByText('Advanced: backoff').click()
@@ -36,7 +37,7 @@ test('an admin is warned when a handler or a token can get a password', async t 
   const service = await handler(t)
   await inboxd.call('POST', '/sources', { name: 'billing', provider: 'chargebee', mock: true })
   await inboxd.call('POST', '/handlers', { name: 'app', url: service.url, sources: ['billing'] })
-  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers/app' })
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers/app?tab=settings' })
   await page.getByRole('button', { name: 'Change…', exact: true }).click()
   await page.getByText('Advanced: backoff').click()
   await page.getByLabel('Sign as the provider').selectOption('yes')

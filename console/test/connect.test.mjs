@@ -45,6 +45,7 @@ test('the guide connects an app before the secret exists, and sends it no made-u
 
   await page.getByRole('link', { name: 'missing safeguards' }).click()
   const spool = page.getByRole('listitem').filter({ hasText: 'inboxd has no spool' })
+  await spool.getByRole('button', { name: 'Show details' }).click()
   await spool.getByRole('button', { name: 'Accept' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
   await spool.getByRole('button', { name: 'Reopen' }).waitFor()
@@ -83,6 +84,7 @@ test('a handler is shown with the host of its app, and with the whole cause', as
   const line = page.locator('.findings').getByRole('listitem', { name: 'stripe' })
   await line.getByText(host).waitFor()
   await page.getByRole('list', { name: 'Handlers' }).getByText(host).waitFor()
+  await line.locator('.problem').click()
   const problem = line.getByText(cause)
   assert.ok(await problem.evaluate(e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight + 1))
   await look(page, 'overview-host')

@@ -73,7 +73,7 @@ test('a second header joins the first, and a password', async t => {
   const app = await handler(t)
   const credentials = { headers: ['X-Old', 'Host'].map(name => ({ name, value: 'old.example' })) }
   await inboxd.call('POST', '/handlers', { name: 'app', url: app.url, sources: ['*'], credentials })
-  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers/app' })
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers/app?tab=settings' })
   await page.getByRole('button', { name: 'Credentials…' }).click()
   await page.getByLabel('Authentication').selectOption('user and password')
   await page.getByLabel('User', { exact: true }).fill('me')

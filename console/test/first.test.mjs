@@ -132,6 +132,7 @@ test('a source is shown, changed and deleted', async t => {
   await page.getByText('books may receive it like a real event').waitFor()
   await page.getByRole('button', { name: 'Send it' }).click()
   await page.getByText(/The test event is message \d+/).waitFor()
+  await page.getByRole('tab', { name: 'Settings' }).click()
 
   const setting = word => page.locator('.settings > div', { hasText: word }).locator('dd')
   assert.equal(await setting('Maximum body size').textContent(), '1.0 MiB default')
@@ -180,7 +181,7 @@ test('a source is shown, changed and deleted', async t => {
   await page.getByRole('button', { name: 'Add a path token…' }).waitFor()
 
   // The role read gets no other buttons.
-  const reader = await open(t, inboxd, { token: await inboxd.token('read'), at: '/sources/shop', allow })
+  const reader = await open(t, inboxd, { token: await inboxd.token('read'), at: '/sources/shop?tab=settings', allow })
   await reader.getByRole('heading', { name: 'Secrets', exact: true }).waitFor()
   assert.equal(await reader.getByRole('button', { name: /…$/ }).count(), 0)
 

@@ -28,7 +28,7 @@ test('a page without TLS copies, too', async t => {
   const inboxd = await start(t)
   await inboxd.call('POST', '/sources', { name: 'shop', provider: 'github', mock: true })
   const page = await open(t, inboxd, { allow: /status of 401|Cross-Origin-Opener-Policy/ })
-  await page.goto(inboxd.url.replace('127.0.0.1', 'inboxd.test') + '/console/sources/shop')
+  await page.goto(inboxd.url.replace('127.0.0.1', 'inboxd.test') + '/console/sources/shop?tab=settings')
   await page.getByLabel('Token').fill(await inboxd.token('read'))
   await page.getByRole('button', { name: 'Sign in' }).click()
   await lockClipboard(t)

@@ -43,7 +43,7 @@ test('an operator enters a key, finds missing events and takes them in', async t
   assert.equal((await fetch(`${inboxd.public}/in/shop`, { method: 'POST', headers, body })).status, 200)
   await until(() => books.received.length === 1)
 
-  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/sources/shop' })
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/sources/shop?tab=settings' })
   const section = page.getByRole('region', { name: 'Gap check' })
   const dialog = page.getByRole('dialog')
   await section.getByText('The source has no API key').waitFor()
@@ -61,6 +61,7 @@ test('an operator enters a key, finds missing events and takes them in', async t
   await dialog.getByRole('button', { name: 'Check', exact: true }).click()
   await section.getByText('2 events are missing').waitFor()
   await section.getByRole('row', { name: /evt_1/ }).waitFor()
+  await page.getByRole('button', { name: 'Events never arrived' }).click()
   await page.getByText('2 events that the provider lists never arrived').waitFor()
   await look(page, 'gaps-missing')
   assert.equal(books.received.length, 1)

@@ -45,6 +45,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await page.getByText('Answered 200').waitFor()
   await look(page, 'handler-made')
   await page.getByRole('link', { name: 'Open books' }).click()
+  await page.getByRole('tab', { name: 'Settings' }).click()
   await post(inboxd, { id: 'small', type: 'invoice.paid', body: { data: { amount: 1 } } })
   await post(inboxd, { id: 'large', type: 'invoice.paid', body: { data: { amount: 9000 } } })
   await until(() => service.received.some(r => r.body.includes('9000')))
@@ -136,7 +137,8 @@ test('the list shows the health of each handler', async t => {
   await latest.getByText('come back later').waitFor()
   const recent = one.getByRole('region', { name: 'Recent deliveries' })
   await recent.getByRole('row', { name: /^Failed, will retry invoice.paid.*and again shop 500/ }).waitFor()
-  await latest.getByRole('button', { name: 'Retry all…' }).click()
+  const retryAll = one.getByRole('button', { name: 'Retry all' })
+  await retryAll.click()
   await one.getByRole('button', { name: 'Retry 2', exact: true }).waitFor()
   await one.getByRole('dialog').getByText('inboxd replay --failed --handler flaky').waitFor()
   await one.getByRole('button', { name: 'Cancel' }).click()
@@ -148,12 +150,12 @@ test('the list shows the health of each handler', async t => {
 
   fixed = true
   await one.getByRole('link', { name: 'flaky' }).click()
-  await latest.getByRole('button', { name: 'Retry all…' }).click()
+  await retryAll.click()
   await one.getByRole('button', { name: 'Retry 2', exact: true }).click()
   await latest.getByText('Answered 202').waitFor()
   await latest.getByText('come back later').waitFor({ state: 'detached' })
 
   await one.goto('/console/handlers/down')
   await one.getByRole('region', { name: 'Parked' }).waitFor()
-  assert.deepEqual(await one.locator('main .primary').allTextContents(), ['Retry all…'])
+  assert.deepEqual(await one.locator('main .primary').allTextContents(), ['Retry all'])
 })

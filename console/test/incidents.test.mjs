@@ -14,12 +14,14 @@ test('an open incident is on the overview and in the list', async t => {
   await inboxd.send('code')
   await until(async () => (await inboxd.call('GET', '/incidents')).items.length > 0)
   await page.getByRole('link', { name: 'Overview' }).click()
-  const lines = page.locator('.findings > li', { has: page.locator('.extent') })
-  await lines.getByText('1 affected').waitFor()
+  const lines = page.getByRole('listitem', { name: 'books:' })
+  await lines.getByText('1 delivery', { exact: true }).waitFor()
+  await lines.locator('.problem').click()
+  await lines.getByText('with 1 affected').waitFor()
   assert.equal(await lines.count(), 1)
   await lookAround(page, 'incidents-overview')
 
-  await lines.getByRole('link', { name: '1 affected' }).click()
+  await lines.getByRole('link', { name: 'Its incident' }).click()
   await page.getByRole('button', { name: 'Remove the filter Handler' }).waitFor()
   await page.getByRole('row').filter({ hasText: 'Still open' }).getByText('answered 503').waitFor()
   await lookAround(page, 'incidents-open')
@@ -48,7 +50,9 @@ test('many incidents, with long names and texts', async t => {
   await page.getByRole('link', { name: 'Overview' }).click()
   await page.getByText('12,345 affected').waitFor()
   const order = await page.locator('.findings .subject > a').allTextContents()
-  assert.deepEqual(order.slice(0, 4), ['Installation', 'tax', 'books', 'w'.repeat(63)])
+  assert.deepEqual(order.slice(0, 3), ['Installation', 'tax', 'books'])
+  const warnings = page.locator('.findings > li', { hasText: /^Warning/ })
+  assert.equal(await warnings.first().getByRole('link').textContent(), 'w'.repeat(63))
   await lookAround(page, 'incidents-many-overview')
   assert.ok(((await page.getByRole('listitem', { name: 'books' }).boundingBox())?.height ?? 999) < 100, 'over 4 lines')
   await page.getByRole('link', { name: 'Incidents', exact: true }).click()
@@ -81,7 +85,7 @@ test('the settings of incidents and intended findings', async t => {
     ['/handlers/oncall', 'Notices', 'one per condition', 'incidents', undefined],
     ['/sources/code', 'Different bodies', 'intended', 'ignore_different_bodies', true]
   ]) {
-    await page.goto('/console' + at)
+    await page.goto(`/console${at}?tab=settings`)
     const section = page.locator('section', { has: page.getByRole('heading', { name: 'Settings' }) })
     await section.getByRole('button', { name: 'Change…' }).click()
     if (field === 'ignore_expression_failures') await section.getByText('Advanced').click()

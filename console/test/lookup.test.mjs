@@ -35,7 +35,7 @@ test('order 2 was paid but not shipped', async t => {
   await page.getByText(`"metadata":{"order_id":"${order}"}`).waitFor()
   await lookAround(page, 'lookup-text')
 
-  await page.goto('/console/sources/payments')
+  await page.goto('/console/sources/payments?tab=settings')
   await page.getByText('{json:data.object.metadata.order_id}').waitFor()
   await page.getByRole('button', { name: 'Use these keys' }).click()
   await page.getByText('Indexed: 3 of 3 have a value').waitFor()

@@ -101,16 +101,17 @@ test('after an outage, the charts, lists, results and the audit agree', async t 
     await text('The ping succeeded')
     assert.equal(await latest.locator('.bad').count(), 0)
     await look(page, 'outage-ping')
-    await latest.getByRole('button', { name: 'Retry all…' }).click()
+    await button('Retry all').click()
     await button(`Retry ${orders}`).click()
     await text(`${orders} deliveries succeeded.`)
     await page.locator('.legend', { hasText: `Last hourDelivered ${orders}Failed attempts ${orders}` }).waitFor()
     for (const verb of ['Pause', 'Resume']) {
       await button(verb + '…').click()
-      await button(verb).click()
+      await dialog.getByRole('button', { name: verb, exact: true }).click()
     }
-    await page.locator('.changes').getByText('Resumed').waitFor()
     await text('5 min average')
+    await page.getByRole('tab', { name: 'Settings' }).click()
+    await page.locator('.changes').getByText('Resumed').waitFor()
   })
 
   await t.test('after a replay, a bar counts and lists both runs', async () => {

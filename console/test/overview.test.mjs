@@ -5,7 +5,7 @@ import { seed } from './seed.mjs'
 import { post, shop } from './shop.mjs'
 import { test } from './suite.mjs'
 
-const cardOf = (page, name) => page.getByRole('listitem', { name, exact: true })
+const cardOf = (page, name) => page.getByRole('listitem', { name: new RegExp(`^${name}: `) })
 const press = (within, name) => within.getByRole('button', { name, exact: true }).click()
 
 /** night leaves the handler crm with three failed and two parked deliveries, and opens the overview on a phone. */
@@ -23,14 +23,15 @@ async function night(t) {
   })
   const page = await open(t, inboxd, { token: await inboxd.token('operate'), size: narrow })
   const card = cardOf(page, 'crm')
-  await card.getByText('is failing').waitFor()
+  await card.getByText('Deliveries are failing').waitFor()
   return { inboxd, crm, page, card }
 }
 
-test('the night call takes three clicks on a phone, and delivers what failed and what is parked', async t => {
+test('the night call takes four clicks with a ping on a phone, and delivers what failed and what is parked', async t => {
   const { inboxd, crm, page, card } = await night(t)
   await look(page, 'night-before')
   crm.answer = 200
+  await card.locator('.problem').click()
   await press(card, 'Ping')
   await card.getByText('Ping succeeded').waitFor()
   await press(card, 'Retry all')
@@ -42,7 +43,7 @@ test('the night call takes three clicks on a phone, and delivers what failed and
   assert.equal((await inboxd.call('GET', '/messages?status=DONE')).items.length, 5)
   assert.equal((await inboxd.call('GET', '/stats')).unfinished.count, 0)
   // The results stay after the findings have gone.
-  await card.getByText('No findings now').waitFor()
+  await card.getByText('The finding has ended').waitFor()
   assert.deepEqual(await card.locator('.good').allTextContents(), ['Ping succeeded.', 'Succeeded'])
   assert.equal(await card.and(page.locator(':focus')).count(), 1, 'the focus left the line with its button')
   await look(page, 'night-after')
@@ -57,6 +58,7 @@ test('a retry that fails again is shown as such, with the answer', async t => {
   await press(page.getByRole('dialog'), 'Retry all')
   await card.getByText('5 deliveries failed again').waitFor()
   await card.getByText('the schema is still wrong').waitFor()
+  await card.locator('.problem').click()
   await press(card, 'Ping')
   await card.getByText('Ping failed').waitFor()
   await card.getByText('is failing').waitFor()
@@ -69,7 +71,8 @@ test('each role gets the actions that it may use, and their results', async t =>
   await seed(t, inboxd, { messages: 2 })
   await inboxd.call('POST', '/sources', { name: 'code', provider: 'github', mock: true })
   await inboxd.send('code', '--forge')
-  const buttons = page => page.locator('.findings .buttons > button').allTextContents()
+  const buttons = page =>
+    page.locator('.findings :is(.next, .buttons) > button', { hasNotText: 'details' }).allTextContents()
   const reader = await open(t, inboxd, { token: await inboxd.token('read') })
   await cardOf(reader, 'stock').locator('.problem').click()
   await cardOf(reader, 'stock').getByText('2 deliveries are parked').waitFor()
@@ -80,22 +83,23 @@ test('each role gets the actions that it may use, and their results', async t =>
   await reader.goto('/console/parked?handler=books')
   await reader.getByRole('heading', { name: 'Nothing is parked at books' }).waitFor()
 
-  // Without findings about the test's own database, all lines are among the first five.
+  // A token for some sources and handlers gets no findings about the test's own database.
   const scope = { sources: ['shop', 'billing', 'code'], handlers: ['books', 'stock', 'mail'] }
   const operator = await open(t, inboxd, { token: await inboxd.token('operate', scope) })
-  await cardOf(operator, 'billing').getByText('no handler').first().waitFor()
+  await cardOf(operator, 'billing').locator('.problem').click()
+  await cardOf(operator, 'billing').getByText('has no handler').waitFor()
   assert.ok(!(await buttons(operator)).includes('Ignore these types'))
-  await press(cardOf(operator, 'code'), 'Verify again')
-  await cardOf(operator, 'code')
-    .getByText('No request was accepted. 1 request is still refused (signed with another secret).')
-    .waitFor()
+  const refused = operator.getByRole('listitem', { name: 'code: Requests were refused' })
+  await press(refused, 'Verify again')
+  await refused.getByText('No request was accepted. 1 request is still refused (signed with another secret).').waitFor()
   await cardOf(operator, 'stock').locator('.problem').click()
   await cardOf(operator, 'stock').getByText('Commands').waitFor()
   await lookAround(operator, 'overview')
   await press(cardOf(operator, 'mail'), 'Resume')
-  await cardOf(operator, 'mail').getByText('No findings now').waitFor()
+  await cardOf(operator, 'mail').getByText('The finding has ended').waitFor()
 
-  const admin = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/sources/billing' })
+  const admin = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/sources/billing?tab=settings' })
+  await admin.getByRole('button', { name: 'Messages reached no handler' }).click()
   await press(admin, 'Ignore these types')
   await press(admin.getByRole('dialog'), 'Ignore these types')
   await admin.locator('.settings').getByText('payment_intent.succeeded').waitFor()
@@ -136,8 +140,8 @@ test('the flow stays short with 200 handlers, and is shown if the only source is
   const page = await open(t, inboxd, { token: await inboxd.token('read') })
   const [sources, handlers] = ['Sources', 'Handlers'].map(name => page.getByRole('list', { name }))
   await sources.getByText('Sends to 12 handlers').waitFor()
-  await page.getByRole('button', { name: /^Show more/ }).waitFor()
-  assert.equal(await page.locator('.findings > li').count(), 5)
+  await cardOf(page, 'shop').getByText('The source is disabled').waitFor()
+  assert.equal(await page.getByRole('listitem', { name: 'Deliveries are paused' }).count(), 12)
   await page.getByRole('link', { name: 'Handlers (12)' }).click()
   await page.getByLabel('Filter by name').fill('h11')
   await until(async () => (await page.locator('td.main a').allTextContents()).join() === 'h11')

@@ -23,7 +23,7 @@ test('a person is asked before a placeholder becomes a secret', async t => {
   await question.getByRole('button', { name: 'Use it anyway' }).click()
   await page.getByText('Enter this URL at Stripe').waitFor()
 
-  await page.goto('/console/sources/shop')
+  await page.goto('/console/sources/shop?tab=settings')
   await page.getByRole('button', { name: 'Add…' }).click()
   await page.getByRole('dialog').getByLabel('Secret').fill('sk_test_4eC39HqLyjWD')
   await page.getByRole('button', { name: 'Add', exact: true }).click()

@@ -20,7 +20,10 @@ test('an admin creates a pull handler, and sees whether a worker polls', async t
 
   await post(inboxd, { id: 'm1', type: 'invoice.paid' })
   await page.getByRole('link', { name: 'Open worker' }).click()
+  await page.getByRole('button', { name: 'No worker is polling' }).click()
   await page.getByText('no worker has ever polled').waitFor()
+  assert.equal(await page.getByRole('button', { name: 'Ping' }).count(), 0)
+  await page.getByRole('tab', { name: 'Settings' }).click()
   await page.getByText('none: workers pull').waitFor()
   assert.equal(await page.getByRole('button', { name: /Ping|Credentials/ }).count(), 0)
   assert.equal(await page.getByText('Concurrency', { exact: true }).count(), 0)
@@ -28,6 +31,7 @@ test('an admin creates a pull handler, and sees whether a worker polls', async t
 
   await inboxd.call('POST', '/handlers/worker/pull', { wait: '1m' })
   await page.getByText('no worker has ever polled').waitFor({ state: 'detached' })
+  await page.getByRole('tab', { name: 'Activity' }).click()
   await page.locator('.figures > div', { hasText: 'Latest poll' }).locator('time').waitFor()
   await page.goto('/console/handlers')
   await page.getByRole('row', { name: /^worker.*pulled by workers/ }).waitFor()

@@ -138,7 +138,7 @@ test('a message says why it waits, and the failed one before it can be discarded
   await page.locator('header.top').getByText('Discarded').waitFor()
   await page.locator('.timeline').getByText('a test order').first().waitFor()
 
-  await page.goto('/console/sources/shop')
+  await page.goto('/console/sources/shop?tab=settings')
   await page.getByRole('button', { name: 'Change…', exact: true }).click()
   await page.getByLabel('Tenant key').fill('{json:shop}')
   await page.getByRole('button', { name: 'Save' }).click()

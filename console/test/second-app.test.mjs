@@ -234,7 +234,7 @@ test('a handler’s changes omit the source of the same name', async t => {
   await connectStripe(inboxd, (await handler(t)).url)
   await inboxd.call('POST', '/handlers/stripe/pause', {})
   for (let n = 0; n < 12; n++) await inboxd.call('PATCH', '/sources/stripe', { enabled: n % 2 === 1 })
-  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers/stripe' })
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers/stripe?tab=settings' })
   const verbs = page.locator('.changes summary b')
   await verbs.first().waitFor()
   assert.deepEqual(await verbs.allTextContents(), ['Paused', 'Created'])

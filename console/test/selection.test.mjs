@@ -155,7 +155,7 @@ test('an empty tenant is never sent, and a rotation warns of other secrets', asy
   assert.doesNotMatch((await page.getByRole('link', { name: 'Export' }).getAttribute('href')) ?? '', /tenant/)
 
   await inboxd.call('POST', '/sources', { name: 'shops', provider: 'github', secrets: ['north', 'south'] })
-  await page.goto('/console/sources/shops')
+  await page.goto('/console/sources/shops?tab=settings')
   await page.getByRole('button', { name: 'Replace…' }).click()
   await page.getByText('All 2 secrets will end').waitFor()
 })

@@ -29,6 +29,7 @@ test('an admin tries a transform, saves it, and sees what was sent', async t => 
   await output.getByText('no such key: amount').waitFor()
   await page.getByRole('button', { name: 'Create' }).click()
   await page.getByRole('link', { name: 'Open erp' }).click()
+  await page.getByRole('tab', { name: 'Settings' }).click()
 
   await page.getByText('{"cents": body.data.amount}').waitFor()
   await page.getByRole('button', { name: 'Change the transform…' }).click()

@@ -31,7 +31,7 @@ test('a source that an earlier release stored without a variant shows the one th
   const source = await inboxd.call('POST', '/sources', { name: 'desk', provider: 'zendesk', mock: true })
   const page = await open(t, inboxd, { token: await inboxd.token('admin') })
   await page.route('**/api/v1/sources/desk', route => route.fulfill({ json: { ...source, variant: '' } }))
-  await page.goto('/console/sources/desk')
+  await page.goto('/console/sources/desk?tab=settings')
   await page.getByRole('button', { name: 'Change…', exact: true }).click()
   assert.equal(await page.getByRole('combobox', { name: 'Variant' }).inputValue(), 'invocation')
 })

@@ -94,9 +94,7 @@ test('from an outage to a job for one cause', async t => {
   for (const viewer of viewers)
     await t.test(viewer.name, async t => {
       const page = await enter(t, inboxd, viewer)
-      const card = page.getByRole('listitem', { name: viewer.name, exact: true })
-      // With those of the readers, the other handlers always have more findings than the first lines show.
-      await page.getByRole('button', { name: /^Show more/ }).click()
+      const card = page.getByRole('listitem', { name: new RegExp(`^${viewer.name}: `) })
       await card.locator('.problem').click()
       await card.getByRole('link', { name: 'Show them' }).click()
       await page.getByRole('region', { name: viewer.name }).getByText('closed for the night').waitFor()

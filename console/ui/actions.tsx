@@ -1,6 +1,7 @@
 // The actions of findings: the API names the request, and a button sends it and shows the result.
 import { type JSX, useState } from 'view'
 import { type ApiError, type Schemas, send } from './api'
+import { withEvents } from './finding-text'
 import { useWithHost } from './handler-host'
 import { FollowJob } from './job-progress'
 import { ActionDialog } from './lib/action-dialog'
@@ -21,6 +22,8 @@ type Action = Schemas['FindingAction']
 const immediate = ['PingHandler', 'ResumeHandler', 'VerifyQuarantine']
 export const allowed = (a: Action, me: Me): boolean =>
   me.may([...immediate, 'CreateJob', 'CreateGapCheck', 'DismissGaps'].includes(a.operation) ? 'operate' : 'admin')
+
+export const isRetry = (a: Action): boolean => a.operation === 'CreateJob' && a.body?.['action'] === 'retry'
 
 const request = <T,>(a: Action, more?: object) =>
   send(a.method.toLowerCase(), a.path, { body: more ? { ...a.body, ...more } : a.body }) as Promise<T>
@@ -70,6 +73,7 @@ async function perform(a: Action, reason: string, show: (result: JSX.Element) =>
       return show(pinged(await request(a)))
     case 'CreateJob': {
       const { id } = await request<Schemas['Job']>(a, { reason })
+      dispatchEvent(new Event('job-created'))
       return show(<FollowJob key={id} id={id} changed={changed} />)
     }
     case 'VerifyQuarantine': {
@@ -93,11 +97,18 @@ export interface Run {
   action: Action
   subject: string
   atHandler: boolean
+  effect: string | undefined // of its finding, whose explanation the operator may not have opened
   show: (result: JSX.Element) => void
   changed: () => void
 }
 
-export function ActionButton({ run, confirm }: { run: Run; confirm: (run: Run) => void }): JSX.Element {
+interface ButtonProps {
+  run: Run
+  confirm: (run: Run) => void
+  primary: boolean
+}
+
+export function ActionButton({ run, confirm, primary }: ButtonProps): JSX.Element {
   const { action: a, show, changed } = run
   const [busy, setBusy] = useState(false)
   const click = () => {
@@ -109,7 +120,7 @@ export function ActionButton({ run, confirm }: { run: Run; confirm: (run: Run) =
       .finally(() => setBusy(false))
   }
   return (
-    <button type="button" class={a.operation === 'CreateJob' ? 'primary' : ''} disabled={busy} onClick={click}>
+    <button type="button" class={primary ? 'primary' : ''} disabled={busy} onClick={click}>
       {a.label}
     </button>
   )
@@ -117,7 +128,7 @@ export function ActionButton({ run, confirm }: { run: Run; confirm: (run: Run) =
 
 // Confirm asks before an action that changes a setting or sends many deliveries. It shows the number of deliveries.
 export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.Element {
-  const { action: a, subject, atHandler, show, changed } = run
+  const { action: a, subject, atHandler, effect, show, changed } = run
   const withHost = useWithHost()
   const job = a.operation === 'CreateJob'
   const plan = useLoad(async () => (job ? await request<Schemas['JobPlan']>(a, { dry_run: true }) : undefined), '')
@@ -137,6 +148,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
       {job && plan.error === undefined ? <p>{n ? `This sends ${n} now, oldest first.` : 'Counting…'}</p> : null}
       {job && atHandler ? <Following handler={subject} /> : null}
       {job && !repairsOrder ? <ReplayNotes to={recipientsOf(p)} /> : null}
+      {effect && !isRetry(a) ? <p class="hint">{withEvents(effect)}</p> : null}
       <Command text={a.command} />
     </ActionDialog>
   )

@@ -39,7 +39,7 @@ const options = Object.entries(actions).flatMap(([kind, names]) =>
 function objectLink(e: Entry): string | undefined {
   const [kind, ...rest] = e.action.split('.')
   if (e.message !== undefined) return link('/messages/' + e.message)
-  if (kind === 'gaps') return link('/sources/' + encodeURIComponent(e.object))
+  if (kind === 'gaps') return link('/sources/' + encodeURIComponent(e.object), { tab: 'settings' })
   if (kind === 'erasure') return link('/jobs')
   if (rest[0] === 'delete') return undefined
   if (kind === 'source' || kind === 'handler' || kind === 'job')

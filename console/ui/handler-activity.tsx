@@ -1,6 +1,7 @@
 // What a handler did most recently: its latest answer, its deliveries and its failures.
 import { type ComponentChildren, type JSX, useState } from 'view'
 import type { Schemas } from './api'
+import { EventName, keyOf } from './event-name'
 import { AnswerBody, answerText } from './lib/answer'
 import { capital, shortDuration } from './lib/format'
 import { ErrorBox, Listed, Stopped } from './lib/page'
@@ -120,11 +121,8 @@ function Answer({
           <Mark tone={failed ? 'bad' : 'good'} word={failed ? capital(a.error) : accepted} />
         )}{' '}
         <small>
-          {a.duration === undefined ? '' : `took ${shortDuration(a.duration)}, `}
-          <Time at={a.finished_at} relative />, for{' '}
-          <a class="link" href={link('/messages/' + message)}>
-            message {message}
-          </a>
+          {a.duration === undefined ? null : <span class="unbroken">took {shortDuration(a.duration)},</span>}{' '}
+          <Time at={a.finished_at} relative />, for <EventName key={message} id={message} />
         </small>
       </p>
       {failed && a.response_body !== '' ? <AnswerBody of={a.response_body} /> : null}
@@ -151,10 +149,10 @@ export function RecentDeliveries({ name, list }: { name: string; list: Scan<Sche
               </td>
               <td class="main clipped">
                 <a href={link('/messages/' + d.message)}>{d.message_type || 'Message ' + d.message}</a>
-                <small>{d.message_id}</small>
+                <small>{keyOf(d) ?? d.message_id}</small>
               </td>
               <td class="name">{d.source}</td>
-              <td title={d.last_error}>
+              <td class="unbroken" title={d.last_error}>
                 <code>{d.last_response_status ?? d.last_error_class ?? d.response_status ?? '–'}</code>
                 {d.status === 'FAILED' && d.next_retry_time !== undefined ? (
                   <small>

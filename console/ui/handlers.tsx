@@ -88,9 +88,9 @@ export function Handlers({ me }: { me: Me }): JSX.Element {
         <Table words={['Handler', 'Health']} numbers={handlerColumns}>
           {rows.map(h => (
             <tr key={h.name}>
-              <td class="main">
+              <td class="main clipped">
                 <a href={link('/handlers/' + h.name)}>{h.name}</a>
-                <small>{h.pull ? 'pulled by workers' : h.url}</small>
+                <small title={h.url}>{h.pull ? 'pulled by workers' : h.url}</small>
                 <p class="hint">{subscribed(h)}</p>
               </td>
               <td>

@@ -1,6 +1,8 @@
 // The health of sources and handlers. The API judges it; the console only shows it.
 import type { JSX } from 'view'
 import type { Schemas } from './api'
+import { needsAttention } from './finding-kinds'
+import type { Level } from './finding-rows'
 import { capital } from './lib/format'
 import { Mark } from './lib/status'
 import { Time } from './lib/time'
@@ -8,6 +10,7 @@ import { Time } from './lib/time'
 type State = Schemas['Health']['state']
 
 const warning = 'M8 2l6.5 11.5h-13zM8 6.5v3M8 11.6v.1'
+const todo = 'M3.5 14V2.5h9l-2 3l2 3h-9'
 
 // The states that need attention come first.
 const looks: Record<State, [tone: string, shape?: string]> = {
@@ -19,26 +22,42 @@ const looks: Record<State, [tone: string, shape?: string]> = {
   idle: ['quiet']
 }
 
-// Health shows the state "unknown" if the health couldn't be loaded or is outdated.
+// awaitsPerson reports whether a state that looks fine has a finding that needs attention, such as a broken order.
+const awaitsPerson = (health: Schemas['Health'] | undefined): boolean =>
+  (health?.state === 'healthy' || health?.state === 'idle') && health.findings.some(needsAttention)
+
+// Health shows the state "unknown" if the health couldn't be loaded or is outdated. A brief one has room for one label.
 export function Health({ of, brief }: { of: Schemas['Health'] | undefined; brief?: boolean }): JSX.Element {
   const state = of?.state ?? 'unknown'
   const [tone, shape] = looks[state] ?? looks.unknown
+  const awaits = awaitsPerson(of)
   return (
     <span class="health">
-      <Mark tone={tone} shape={shape} word={state} about={of?.findings[0]?.problem} />
+      {brief && awaits ? null : <Mark tone={tone} shape={shape} word={state} about={of?.findings[0]?.problem} />}
       {brief || of?.since === undefined ? null : (
         <small>
           {' since '}
           <Time at={of.since} />
         </small>
-      )}
+      )}{' '}
+      {awaits ? (
+        <Mark tone="warn" shape={todo} word="needs attention" about={of?.findings.find(needsAttention)?.problem} />
+      ) : null}
     </span>
   )
 }
 
-export function Severity({ of }: { of: Schemas['Finding']['severity'] }): JSX.Element {
-  const tone = { error: 'bad', warning: 'warn', note: 'quiet' }[of]
-  return <Mark tone={tone} shape={of === 'warning' ? warning : undefined} word={capital(of)} />
+const urgencies: Record<Level | 'ended', [word: string, tone: string, shape?: string]> = {
+  error: ['Error', 'bad'],
+  warning: ['Warning', 'warn', warning],
+  waiting: ['To do', 'warn', todo],
+  note: ['Note', 'quiet'],
+  ended: ['Ended', 'quiet', 'M2.8 8.6l3.4 3.4l7-7.4']
+}
+
+export function Urgency({ of }: { of: Level | 'ended' }): JSX.Element {
+  const [word, tone, shape] = urgencies[of]
+  return <Mark tone={tone} shape={shape} word={word} />
 }
 
 export const IncidentSeverity = ({ of: i }: { of: Schemas['Incident'] }): JSX.Element => (
@@ -51,8 +70,9 @@ export const IncidentSeverity = ({ of: i }: { of: Schemas['Incident'] }): JSX.El
 
 const order = Object.keys(looks)
 
-// rank is lower for a state that needs more attention.
-export const rank = (health: Schemas['Health'] | undefined): number => order.indexOf(health?.state ?? 'unknown')
+// rank is lower for a state that needs more attention. What waits for a person ranks like a pause.
+export const rank = (health: Schemas['Health'] | undefined): number =>
+  order.indexOf(awaitsPerson(health) ? 'paused' : (health?.state ?? 'unknown'))
 
 export const worstFirst = <T extends { health?: Schemas['Health'] }>(all: T[]): T[] =>
   all.toSorted((a, b) => rank(a.health) - rank(b.health))

@@ -1,7 +1,7 @@
 // The list of open and past incidents.
 import type { JSX } from 'view'
 import { Chip, Choice } from './filters'
-import { withTimes } from './findings'
+import { withTimes } from './finding-text'
 import { IncidentSeverity } from './health'
 import { count } from './lib/format'
 import { Listed, Pagination } from './lib/page'

@@ -1,7 +1,7 @@
 // The entry point: sign-in, and the frame with the menu.
 import { type JSX, render, useEffect, useRef, useState } from 'view'
 import { type ApiError, send } from './api'
-import { bySubject } from './findings'
+import { subjectOf } from './finding-rows'
 import { keepFocus } from './lib/focus'
 import { count } from './lib/format'
 import { useKeys } from './lib/keys'
@@ -54,7 +54,7 @@ function App({ me }: { me: Me }): JSX.Element {
   const urgent = findings.current?.items.filter(f => f.severity !== 'note')
   const checked = findings.data !== undefined || findings.error !== undefined
   const attention =
-    urgent === undefined ? (checked ? '?' : '') : urgent.length === 0 ? '' : count(bySubject(urgent).size)
+    urgent === undefined ? (checked ? '?' : '') : urgent.length === 0 ? '' : count(new Set(urgent.map(subjectOf)).size)
   useEffect(() => {
     // Keep the title and icon of a hidden tab up to date. Nothing else polls in a hidden tab.
     const timer = setInterval(() => document.hidden && findings.reload(), 60e3)

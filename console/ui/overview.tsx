@@ -78,6 +78,7 @@ export function Overview({ me, stats, findings }: Props): JSX.Element {
           handlers={handlers.data?.items}
           me={me}
           changed={changed}
+          foldsNotes
           none={
             findings.current && (
               <p class="verdict">

@@ -79,7 +79,7 @@ export const pages: Page[] = [
     icon: 'M9 8H2.5M6.5 4.5L10 8l-3.5 3.5M13 2.5v11',
     show: ({ rest, query, me }) =>
       rest !== '' ? (
-        <HandlerPage key={rest} name={rest} me={me} />
+        <HandlerPage key={rest} name={rest} query={query} me={me} />
       ) : query.get('new') === 'alerts' && me.may('admin') ? (
         <NewAlertHandler />
       ) : query.has('new') && me.may('admin') ? (
@@ -93,7 +93,8 @@ export const pages: Page[] = [
     word: 'Sources',
     key: 's',
     icon: 'M3 2.5v11M6 8h7.5M10 4.5L13.5 8L10 11.5',
-    show: ({ rest, me }) => (rest === '' ? <Sources me={me} /> : <SourcePage key={rest} name={rest} me={me} />)
+    show: ({ rest, query, me }) =>
+      rest === '' ? <Sources me={me} /> : <SourcePage key={rest} name={rest} query={query} me={me} />
   },
   {
     path: '/quarantine',

@@ -1,7 +1,7 @@
 // The gap check on a source's page: up to when the source is complete, its missing events, and its API key.
 import { type JSX, useEffect, useState } from 'view'
 import { call, type Schemas } from './api'
-import { withTimes } from './findings'
+import { withTimes } from './finding-text'
 import { ActionDialog } from './lib/action-dialog'
 import { SelectOptions } from './lib/form'
 import { count } from './lib/format'

@@ -1,118 +1,46 @@
-// The page of one source: its health, traffic and settings.
+// The page of one source: its health and findings, above the tabs for its activity and its settings.
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
-import { TrafficCharts } from './charts'
 import { DeleteSection } from './delete'
 import { Findings } from './findings'
 import { subscribes } from './handlers'
 import { Health } from './health'
 import { ConfirmButton, DialogButton } from './lib/action-dialog'
 import { TextField } from './lib/form'
-import { capital, count, plural } from './lib/format'
+import { capital, plural } from './lib/format'
 import { lazy } from './lib/lazy'
 import { useGet } from './lib/load'
 import { Crumbs, ErrorBox, LoadingPage } from './lib/page'
 import { link } from './lib/router'
-import { Fact } from './lib/table'
-import { Time } from './lib/time'
+import { Tabs } from './lib/tabs'
 import { Tested, useProvider, Vendor, Warnings } from './provider'
 import { secretReasons } from './refusal-reasons'
 import type { Me } from './signin'
+import { SourceActivity } from './source-activity'
 import { SourceAddress } from './source-address'
 import { Connection } from './source-connection'
 import { ReplaceSecret, SourceSecrets } from './source-secrets'
 import { SourceSettings } from './source-settings'
-import { Tasks } from './source-tasks'
-import { useSourceStats } from './sources'
 
 const SourceGaps = lazy(async () => (await import('./on-demand')).SourceGaps)
 
-export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element {
+export function SourcePage({ name, query, me }: { name: string; query: URLSearchParams; me: Me }): JSX.Element {
   const source = useGet('/sources/{name}', { path: { name } }, 5000)
-  const stats = useSourceStats()
   const handlers = useGet('/handlers', {}, 60000)
   const s = source.data
   const provider = useProvider(s?.provider)
   const [tested, setTested] = useState<Schemas['SourceTested']>()
   if (s === undefined) return <LoadingPage title={name} of={source} />
-  const t = stats.data?.sources.find(t => t.source === name)
-  const outbox = stats.data?.outboxes.find(o => o.source === name)
-  const takers = handlers.data?.items.filter(h => subscribes(h, name)) ?? []
+  const takers = handlers.data?.items.filter(h => subscribes(h, name)).map(h => h.name) ?? []
   const requests = s.provider !== 'outbox' && s.queue === ''
   const vendor = provider?.facts.vendor ?? s.provider
-  return (
+  const settings = (
     <>
-      <Crumbs list="sources" />
-      <header class="top">
-        <h1>{name}</h1>
-        <p>{capital(vendor)}</p>
-        <Health of={source.current?.health} />
-        <span class="gap" />
-        {me.may('admin') && secretReasons.includes(s.refusing?.refused_for ?? '') ? (
-          <DialogButton
-            label="Replace the secret"
-            dialog={close => <ReplaceSecret source={name} wrong close={close} done={source.reload} />}
-          />
-        ) : null}
-        {me.may('operate') && requests ? <Test name={name} takers={takers.map(h => h.name)} done={setTested} /> : null}
-        {me.may('admin') ? (
-          <a class="button" href={link('/handlers', { new: '1', source: name })}>
-            Add an app
-          </a>
-        ) : null}
-      </header>
-      <ErrorBox error={source.error} />
-      {tested === undefined ? null : <Tested of={tested} />}
-      <Findings items={s.health?.findings ?? []} me={me} changed={source.reload} own />
-      <Warnings items={s.warnings} />
-      <dl class="facts">
-        <Fact word="Last accepted">
-          {t?.last_accepted === undefined ? 'nothing yet' : <Time at={t.last_accepted} relative />}
-        </Fact>
-        {requests ? (
-          <>
-            <Fact word="Accepted in 15 min">{t === undefined ? '–' : count(t.accepted)}</Fact>
-            <Fact word="Refused in 15 min">
-              {t === undefined ? '–' : <a href={link('/quarantine', { source: name })}>{count(t.refused)}</a>}
-            </Fact>
-          </>
-        ) : null}
-        {s.queue_state === undefined ? null : (
-          <>
-            <Fact word="Lag">{count(s.queue_state.lag)}</Fact>
-            <Fact word="In quarantine">
-              <a href={link('/quarantine', { source: name, held: 'true' })}>{count(s.queue_state.held)}</a>
-            </Fact>
-            {s.queue_state.skipped === undefined ? null : (
-              <Fact word="Removed unread, last 7 days">{count(s.queue_state.skipped)}</Fact>
-            )}
-          </>
-        )}
-        {outbox === undefined ? null : <Fact word="Lag">{count(outbox.pending)}</Fact>}
-        <Fact word="Handlers">
-          {takers.length === 0
-            ? 'none'
-            : takers.slice(0, 5).map((h, i) => (
-                <>
-                  {i > 0 ? ', ' : ''}
-                  <a key={h.name} href={link('/handlers/' + h.name)}>
-                    {h.name}
-                  </a>
-                </>
-              ))}
-          {takers.length > 5 ? ` and ${count(takers.length - 5)} more` : ''}
-        </Fact>
-        <Fact word="Messages">
-          <a href={link('/messages', { source: name })}>Show all</a>
-        </Fact>
-      </dl>
-      <TrafficCharts of={{ source: name }} only={requests ? undefined : 'Attempts'} />
       <div class="halves">
         <div>
           {s.url === undefined ? null : (
             <SourceAddress source={s} url={s.url} vendor={vendor} me={me} done={source.reload} />
           )}
-          {s.provider === 'outbox' && outbox?.problem === undefined ? <Tasks source={name} me={me} /> : null}
           {requests ? (
             <SourceSecrets source={s} me={me} done={source.reload} />
           ) : (
@@ -136,6 +64,38 @@ export function SourcePage({ name, me }: { name: string; me: Me }): JSX.Element 
           }
         />
       ) : null}
+    </>
+  )
+  return (
+    <>
+      <Crumbs list="sources" />
+      <header class="top">
+        <h1>{name}</h1>
+        <p>{capital(vendor)}</p>
+        <Health of={source.current?.health} />
+        <span class="gap" />
+        {me.may('admin') && secretReasons.includes(s.refusing?.refused_for ?? '') ? (
+          <DialogButton
+            label="Replace the secret"
+            dialog={close => <ReplaceSecret source={name} wrong close={close} done={source.reload} />}
+          />
+        ) : null}
+        {me.may('operate') && requests ? <Test name={name} takers={takers} done={setTested} /> : null}
+        {me.may('admin') ? (
+          <a class="button" href={link('/handlers', { new: '1', source: name })}>
+            Add an app
+          </a>
+        ) : null}
+      </header>
+      <ErrorBox error={source.error} />
+      {tested === undefined ? null : <Tested of={tested} />}
+      <Findings items={s.health?.findings ?? []} me={me} changed={source.reload} own />
+      <Warnings items={s.warnings} />
+      <Tabs
+        query={query}
+        activity={<SourceActivity source={s} requests={requests} takers={takers} me={me} />}
+        settings={settings}
+      />
     </>
   )
 }

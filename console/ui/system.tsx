@@ -30,6 +30,8 @@ export function System({ me, findings }: { me: Me; findings: Loaded<Schemas['Fin
         items={findings.data?.items.filter(f => !f.handler && !f.source) ?? []}
         me={me}
         changed={findings.reload}
+        expanded
+        own
         none={findings.current && <p class="empty">No findings about the installation.</p>}
       />
       <Safeguards me={me} />
