@@ -69,7 +69,8 @@ async function hostile(
     'handlers/' + longName,
     'sources/' + longName
   ]
-  return [['messages/' + items[1].message, 'jobs/' + id, 'handlers/down', 'sources/strangers'], long]
+  const tabs = ['handlers/down', 'sources/strangers'].flatMap(path => [path, path + '?tab=settings'])
+  return [['messages/' + items[1].message, 'jobs/' + id, ...tabs], long]
 }
 
 /** An admin sees all that the others see. */
@@ -95,6 +96,8 @@ export async function visitAs(/** @type {import('node:test').TestContext} */ t, 
       await t.test(name, async () => {
         await page.goto(at, { waitUntil: 'networkidle' })
         await page.locator('main h1').waitFor()
+        for (const title of await page.locator('.problem').all())
+          if ((await title.getAttribute('aria-expanded')) === 'false') await title.click()
         await lookAround(page, name, screensOf[role])
         assert.equal(await page.evaluate(() => document.images.length), 0, 'there is an image')
         assert.doesNotMatch(await page.locator('body').innerText(), /\u202e/, 'text is turned round')

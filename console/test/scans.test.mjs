@@ -50,7 +50,8 @@ test('every list says that its scan has stopped, and goes on', async t => {
   for (const [at, region, found] of [
     ['handlers/quiet', 'Recent deliveries', 'm1'],
     ['handlers/quiet', 'Latest answer', 'Answered 200'],
-    ['handlers/quiet', 'Changes', 'Created'],
+    ['handlers/quiet?tab=settings', 'Changes', 'Created'],
+    ['sources/shop', 'Latest events', 'refund'],
     ['jobs/' + job.id, 'Replayed', 'm1'],
     ['messages', '', 'm1'],
     ['messages/attempts?handler=quiet', '', 'Answered 200'],
