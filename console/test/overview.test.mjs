@@ -29,6 +29,7 @@ async function night(t) {
 
 test('the night call takes four clicks with a ping on a phone, and delivers what failed and what is parked', async t => {
   const { inboxd, crm, page, card } = await night(t)
+  await card.getByText('5 deliveries', { exact: true }).waitFor()
   await look(page, 'night-before')
   crm.answer = 200
   await card.locator('.problem').click()

@@ -146,15 +146,26 @@ export const needsAttention = (f: Finding): boolean => f.severity !== 'note' || 
 // titleOf returns undefined for a kind that the console doesn't know, such as one of a later release.
 export const titleOf = (kind: string): string | undefined => (Object.hasOwn(kinds, kind) ? kinds[kind]![0] : undefined)
 
-// figureOf returns a finding's main number with its noun, such as "3 deliveries", if it has one.
-export function figureOf(f: Finding): string | undefined {
+function counted(f: Finding): { count: number; at_least: boolean; noun: string } | undefined {
   const figure = kinds[f.kind]?.[1]
   if (figure === undefined) return undefined
 
   const [field, pattern, noun] = figure
   const [, atLeast, digits] = pattern.exec(f[field]) ?? []
   if (digits === undefined || digits === '0') return undefined
-  return plural({ count: Number(digits), at_least: atLeast !== undefined }, noun)
+  return { count: Number(digits), at_least: atLeast !== undefined, noun }
+}
+
+// figureOf returns the main number of a row's findings, such as "3 deliveries", if they have one. Deliveries add up,
+// because a waiting one isn't parked. Two findings can count the same requests, so the first one's number is used.
+export function figureOf(findings: Finding[]): string | undefined {
+  const all = findings.flatMap(f => counted(f) ?? [])
+  const [first] = all
+  if (first === undefined) return undefined
+  if (first.noun !== 'delivery') return plural(first, first.noun)
+
+  const sum = all.reduce((n, one) => n + one.count, 0)
+  return plural({ count: sum, at_least: all.some(one => one.at_least) }, first.noun)
 }
 
 export const affectedBy = (i: Schemas['Incident'] | undefined): string | undefined =>

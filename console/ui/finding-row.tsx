@@ -43,7 +43,7 @@ export function FindingRow({ row, me, named, host, expanded, button, results, di
   const ended = first === undefined && results !== undefined
   const title = titleOf(subject.kind)
   const sentence = first?.problem ?? incident?.summary ?? ''
-  const figure = findings.map(figureOf).find(Boolean) ?? affectedBy(incident)
+  const figure = figureOf(findings) ?? affectedBy(incident)
   const level = levelOf(row)
 
   const main = first && mainAction(first)
