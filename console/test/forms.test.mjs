@@ -173,7 +173,7 @@ test('the result of Add an app says what the command line says', async t => {
   })
 
   await t.test('the page of a handler that signs as the provider', async () => {
-    await page.goto('/console/handlers/till')
+    await page.goto('/console/handlers/till?tab=settings')
     const about = page.getByRole('region', { name: 'Secrets' }).locator('.about')
     assert.match(await about.innerText(), /^inboxd sends each delivery as its provider would/)
   })

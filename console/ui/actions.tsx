@@ -133,7 +133,9 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
   const job = a.operation === 'CreateJob'
   const plan = useLoad(async () => (job ? await request<Schemas['JobPlan']>(a, { dry_run: true }) : undefined), '')
   const p = plan.data
-  const repairsOrder = job && (a.body as Schemas['NewJob']).filter.out_of_order === true
+  const body = job ? (a.body as Schemas['NewJob']) : undefined
+  const repairsOrder = body?.filter.out_of_order === true
+  const retry = body?.action === 'retry' ? body.filter : undefined
   const n =
     p && `${count({ count: p.deliveries, at_least: p.at_least })} ${p.deliveries === 1 ? 'delivery' : 'deliveries'}`
   return (
@@ -147,7 +149,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
       <ErrorBox error={plan.error} />
       {job && plan.error === undefined ? <p>{n ? `This sends ${n} now, oldest first.` : 'Counting…'}</p> : null}
       {job && atHandler ? <Following handler={subject} /> : null}
-      {job && !repairsOrder ? <ReplayNotes to={recipientsOf(p)} /> : null}
+      {job && !repairsOrder ? <ReplayNotes to={recipientsOf(p)} retry={retry} /> : null}
       {effect && !isRetry(a) ? <p class="hint">{withEvents(effect)}</p> : null}
       <Command text={a.command} />
     </ActionDialog>
