@@ -386,3 +386,24 @@ func TestRelayedEventOutlivesACrash(t *testing.T) {
 		}
 	}
 }
+
+// TestCountsThatAreNull: an ORM may drop NOT NULL. A claim that commits but can't be read would hold up its whole batch.
+func TestCountsThatAreNull(t *testing.T) {
+	t.Parallel()
+	s := newService(t)
+	const allowNull = `ALTER TABLE shop.outbox_task ALTER retry_count DROP NOT NULL, ALTER max_retry_count DROP NOT NULL`
+	if _, err := s.Exec(t.Context(), allowNull); err != nil {
+		t.Fatal(err)
+	}
+	s.insert(t, "odd", "", "retry_count=NULL;max_retry_count=NULL")
+	s.insert(t, "next", "", "")
+
+	r := s.relay(t, "one")
+	claims, _ := r.claim(t, inbox.PlainTasks, 10, time.Time{})
+	if len(claims) != 2 {
+		t.Fatalf("%d tasks were claimed, want both", len(claims))
+	}
+	if odd, next := claims[0], claims[1]; odd.RetryCount != next.RetryCount || odd.MaxRetryCount != next.MaxRetryCount {
+		t.Errorf("got the claims %+v, want the default counts in both", claims)
+	}
+}

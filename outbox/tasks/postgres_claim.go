@@ -25,6 +25,7 @@ import (
 // repair (see postgres_repair.go).
 //
 // PostgreSQL describes each column in each result, even if no task is due. So a task's fields share one column.
+// Its counts get the schema's defaults if the service's table allows NULL there.
 const claimReady = `
 WITH running AS MATERIALIZED (
     SELECT *
@@ -62,7 +63,8 @@ WITH running AS MATERIALIZED (
     ) AS t
 ), claimed AS (
     UPDATE outbox_task AS t
-    SET status = 'PROCESSING', claim_token = @token, claimed_at = now(), lease_until = now() + r.lease
+    SET status = 'PROCESSING', claim_token = @token, claimed_at = now(), lease_until = now() + r.lease,
+        retry_count = coalesce(t.retry_count, 0)
     FROM ready AS r WHERE t.id = ANY (ARRAY [r.id])
     RETURNING t.id, r.track, t.created_at, t.next_retry_time, t.retry_count, t.max_retry_count
 )
@@ -70,7 +72,7 @@ SELECT now(), ARRAY (SELECT x::text FROM pg_snapshot_xip(pg_current_snapshot()) 
        CASE WHEN f.odd THEN f.behind END, f.last,
        CASE WHEN c.id IS NOT NULL THEN ROW (
            c.id::bigint, c.track, ` + clampTime + `c.created_at)), ` + clampTime + `c.next_retry_time)),
-           c.retry_count::bigint, c.max_retry_count::bigint
+           c.retry_count::bigint, coalesce(c.max_retry_count, 20)::bigint
        ) END AS task
 FROM fresh AS f LEFT JOIN claimed AS c ON true
 ORDER BY c.next_retry_time, c.id`
