@@ -119,6 +119,18 @@ test('the row of a source without a handler leads to the form, and not to ignori
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/sources/shop' })
   await page.getByText('2 messages', { exact: true }).waitFor()
   assert.deepEqual(await rowsOn(page), [['Warning', 'Messages reached no handler+1 more', '2 messages', 'Add an app']])
+  await page.locator('.findings .cause').getByText('2 messages of the source shop reached no handler').waitFor()
   await page.locator('.findings').getByRole('link', { name: 'Add an app' }).click()
   await page.waitForURL('**/console/handlers?new=1&source=shop')
+})
+
+test('an app that gets every event twice is a thing to do', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  const { url } = await handler(t)
+  for (const name of ['books', 'ledger']) await inboxd.call('POST', '/handlers', { name, url, sources: ['shop'] })
+  const token = await inboxd.token('read', { sources: ['shop'], handlers: ['books', 'ledger'] })
+  const page = await open(t, inboxd, { token })
+  await page.getByRole('button', { name: 'Messages arrive twice' }).first().waitFor()
+  assert.equal(await page.getByText('Nothing needs attention').count(), 0)
 })

@@ -17,11 +17,9 @@ import type { Me } from './signin'
 
 type Action = Schemas['FindingAction']
 
-// These actions run without confirmation. All others are confirmed first and, if they change a setting, need an
-// admin.
-const immediate = ['PingHandler', 'ResumeHandler', 'VerifyQuarantine']
-export const allowed = (a: Action, me: Me): boolean =>
-  me.may([...immediate, 'CreateJob', 'CreateGapCheck', 'DismissGaps'].includes(a.operation) ? 'operate' : 'admin')
+// The other actions change a setting, and need an admin.
+const operating = ['PingHandler', 'ResumeHandler', 'VerifyQuarantine', 'CreateJob', 'CreateGapCheck', 'DismissGaps']
+export const allowed = (a: Action, me: Me): boolean => me.may(operating.includes(a.operation) ? 'operate' : 'admin')
 
 export const isRetry = (a: Action): boolean => a.operation === 'CreateJob' && a.body?.['action'] === 'retry'
 
@@ -97,7 +95,7 @@ export interface Run {
   action: Action
   subject: string
   atHandler: boolean
-  effect: string | undefined // of its finding, whose explanation the operator may not have opened
+  finding: Schemas['Finding'] | undefined // the operator may not have opened its explanation
   show: (result: JSX.Element) => void
   changed: () => void
 }
@@ -108,11 +106,12 @@ interface ButtonProps {
   primary: boolean
 }
 
+// ActionButton asks before anything but a ping. Its row doesn't show the cause, and may have moved under the pointer.
 export function ActionButton({ run, confirm, primary }: ButtonProps): JSX.Element {
   const { action: a, show, changed } = run
   const [busy, setBusy] = useState(false)
   const click = () => {
-    if (!immediate.includes(a.operation)) return confirm(run)
+    if (a.operation !== 'PingHandler') return confirm(run)
     setBusy(true)
     show(<>{a.label}…</>)
     perform(a, '', show, changed)
@@ -126,9 +125,9 @@ export function ActionButton({ run, confirm, primary }: ButtonProps): JSX.Elemen
   )
 }
 
-// Confirm asks before an action that changes a setting or sends many deliveries. It shows the number of deliveries.
+// Confirm asks before an action. It shows the finding, and the number of deliveries that a job would send.
 export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.Element {
-  const { action: a, subject, atHandler, effect, show, changed } = run
+  const { action: a, subject, atHandler, finding, show, changed } = run
   const withHost = useWithHost()
   const job = a.operation === 'CreateJob'
   const plan = useLoad(async () => (job ? await request<Schemas['JobPlan']>(a, { dry_run: true }) : undefined), '')
@@ -150,7 +149,11 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
       {job && plan.error === undefined ? <p>{n ? `This sends ${n} now, oldest first.` : 'Counting…'}</p> : null}
       {job && atHandler ? <Following handler={subject} /> : null}
       {job && !repairsOrder ? <ReplayNotes to={recipientsOf(p)} retry={retry} /> : null}
-      {effect && !isRetry(a) ? <p class="hint">{withEvents(effect)}</p> : null}
+      {finding === undefined || isRetry(a) ? null : (
+        <p class="hint">
+          {withEvents(finding.problem)} {withEvents(finding.effect)}
+        </p>
+      )}
       <Command text={a.command} />
     </ActionDialog>
   )

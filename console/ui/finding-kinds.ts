@@ -128,11 +128,13 @@ const kinds: Record<string, [title: string, figure?: Figure]> = {
   not_examined: ['A check was skipped']
 }
 
-// These kinds can be notes, although events stay missing or stale until a person acts.
+// These kinds can be notes, although events stay missing, stale or doubled until a person acts.
 const waiting = [
   'order_broken',
   'expression_failed',
   'handler_paused',
+  'sent_twice',
+  'answer_unchecked',
   'different_bodies',
   'requests_while_disabled',
   'requests_not_kept',

@@ -45,6 +45,7 @@ export function FindingRow({ row, me, named, host, expanded, button, results, di
   const sentence = first?.problem ?? incident?.summary ?? ''
   const figure = figureOf(findings) ?? affectedBy(incident)
   const level = levelOf(row)
+  const showsCause = !named && title !== undefined && !open && !ended // the subject's own page has room for it
 
   const main = first && mainAction(first)
   const actions = findings.flatMap(f => f.actions ?? []).filter(a => allowed(a, me))
@@ -98,6 +99,7 @@ export function FindingRow({ row, me, named, host, expanded, button, results, di
           )}
         </div>
       </div>
+      {showsCause ? <p class="cause">{withTimes(sentence)}</p> : null}
       {open && !ended ? (
         <Explanation row={row} titled={title !== undefined} buttons={others.map(a => button(a, false))} />
       ) : null}

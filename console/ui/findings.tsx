@@ -49,7 +49,7 @@ export function Findings(props: Props): JSX.Element {
       action,
       subject: subject.handler ?? subject.source ?? 'inboxd',
       atHandler: subject.handler !== undefined,
-      effect: findings.find(f => f.actions?.includes(action))?.effect,
+      finding: findings.find(f => f.actions?.includes(action)),
       show: ownJobs !== undefined && action.operation === 'CreateJob' ? () => {} : show,
       changed
     }

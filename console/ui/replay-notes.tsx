@@ -31,11 +31,12 @@ export function ReplayNotes({ to, retry }: Props): JSX.Element {
     .filter(r => r.deliveries > r.late && handlers.data?.items.find(h => h.name === r.name)?.ordering === 'key')
     .map(r => r.name)
   const question = JSON.stringify([retry, ordered])
-  const search = useLoad(async signal => {
+  async function ask(signal: AbortSignal): Promise<{ question: string; overtaken: boolean } | undefined> {
     if (retry === undefined) return undefined
     const answers = await Promise.all(ordered.map(handler => mayBeOvertaken(retry, handler, signal)))
     return { question, overtaken: answers.includes(true) }
-  }, question)
+  }
+  const search = useLoad(ask, question, 5000) // a newer message may be delivered while the dialog is open
 
   const isUnsearched = retry === undefined || search.error !== undefined
   const mayOverwrite = isUnsearched || search.data?.overtaken === true

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -38,7 +39,7 @@ func SubscriptionOf(catalog *providers.Catalog, sources []*inbox.Source, h *inbo
 // Summary says in a few sentences what the app of a handler gets. It is for new users, so it names no setting. It
 // describes the handler's own settings, which may differ from the plans' choices.
 func (s Subscription) Summary(h *inbox.Handler) string {
-	sentences := slices.Concat(s.form(h), s.order(h), []string{retrySentence(h)}, s.answerRules(h))
+	sentences := slices.Concat(s.form(h), s.order(h), []string{retrySentence(h)}, exceptions(h), s.answerRules(h))
 	return strings.Join(sentences, " ")
 }
 
@@ -99,6 +100,9 @@ func retrySentence(h *inbox.Handler) string {
 	for n := range h.MaxRetryCount {
 		retried += h.Backoff.Delay(n)
 	}
+	if h.MaxAge > 0 {
+		retried = min(retried, h.MaxAge)
+	}
 	span := "less than 2 minutes"
 	switch {
 	case retried >= 2*time.Hour:
@@ -107,6 +111,21 @@ func retrySentence(h *inbox.Handler) string {
 		span = fmt.Sprintf("about %.0f minutes", retried.Minutes())
 	}
 	return "A failed event is retried for " + span + ", and then waits for you to send it again."
+}
+
+// exceptions limits the sentences on each event and its retries.
+func exceptions(h *inbox.Handler) (sentences []string) {
+	if len(h.PermanentStatuses) > 0 && handlerkind.Of(h) == handlerkind.HTTP {
+		var statuses []string
+		for _, status := range h.PermanentStatuses {
+			statuses = append(statuses, strconv.Itoa(status))
+		}
+		sentences = append(sentences, "It isn't retried after the status "+strings.Join(statuses, " or ")+".")
+	}
+	if h.LatestOnly {
+		sentences = append(sentences, "An event is skipped if a newer state of its object has arrived.")
+	}
+	return sentences
 }
 
 func (s Subscription) answerRules(h *inbox.Handler) []string {

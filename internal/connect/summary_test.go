@@ -57,7 +57,14 @@ func TestSummaryFollowsTheHandler(t *testing.T) {
 		"workers":             {"stripe", inbox.Handler{Pull: true}, "Your workers fetch", "signature"},
 		"a queue":             {"stripe", inbox.Handler{URL: "nats://127.0.0.1?subject=a"}, "your queue", "signature"},
 		"an unchecked answer": {"alipay", inbox.Handler{AsProvider: true}, "any order", "must answer"},
-		"a checked answer":    {"alipay", inbox.Handler{AsProvider: true, CheckAnswer: true}, "must answer", "For the"},
+		"a maximum age": {
+			"stripe", inbox.Handler{MaxRetryCount: 500, Backoff: minutely, MaxAge: time.Hour}, "about 60 minutes", "hours",
+		},
+		"permanent statuses": {
+			"stripe", inbox.Handler{MaxRetryCount: 1, PermanentStatuses: []int{400, 422}}, "status 400 or 422.", "skipped",
+		},
+		"only the newest":  {"stripe", inbox.Handler{LatestOnly: true}, "is skipped", "status"},
+		"a checked answer": {"alipay", inbox.Handler{AsProvider: true, CheckAnswer: true}, "must answer", "For the"},
 		"one source's answer": {
 			"alipay stripe",
 			inbox.Handler{AsProvider: true, CheckAnswer: true},

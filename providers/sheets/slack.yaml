@@ -1,7 +1,8 @@
 name: slack
 about: >-
   Open the app at api.slack.com, enter the Signing Secret of its Basic Information here, and then give Slack the
-  source's URL under Event Subscriptions. Slash commands and interactivity may go to the same URL.
+  source's URL under Event Subscriptions. Slash commands and interactivity may go to the same URL, but then get an empty
+  answer. Leave them at your app's own URL if it answers them.
 facts:
   vendor: Slack
   category: platform
