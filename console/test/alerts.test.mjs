@@ -30,6 +30,7 @@ test('an admin is offered alerts until a handler gets notices', async t => {
 
   // The link in the message opens the handler's page.
   await page.goto(/<([^|]+)\|/.exec(slack.received[0].body)?.[1] ?? '')
+  await page.getByRole('tab', { name: 'Settings' }).click()
   await page.getByText(slack.url + '***', { exact: true }).waitFor()
   await page.getByText(`"${slack.url}***"`).waitFor({ state: 'attached' }) // in the audit entry, which loads later
   await page.getByText('1 per second default').waitFor()

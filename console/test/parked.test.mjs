@@ -197,6 +197,7 @@ test('the role read gets no actions', async t => {
   await page.getByRole('link', { name: 'books' }).click()
   await page.getByRole('heading', { name: 'Latest failures' }).waitFor()
   await page.getByText('answered 500').first().waitFor()
-  assert.equal(await main.locator('button:not([aria-pressed], .copy)').count(), 0) // the chart's ranges, and Copy
+  // The chart's ranges, Copy and the tabs change nothing.
+  assert.equal(await main.locator('button:not([aria-pressed], .copy, [role=tab])').count(), 0)
   await look(page, 'handler-read')
 })

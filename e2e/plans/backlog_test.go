@@ -83,7 +83,7 @@ const largestLookup = 3 * objects / 4
 // searches identify the statements that search an index by design, although they run under pg.KeepPlans.
 var searches = []string{
 	"WITH suspect AS",           // for stranded deliveries
-	"claimed_at > now()",        // for claims with a time in the future
+	"claimed_at > statement_",   // for claims with a time in the future
 	"min(claimed_at)",           // for the oldest claim, whose outcome may still commit
 	"ROWS WITH TIES",            // for a page of the latest outcomes
 	"ORDER BY turn_urgent",      // for the lanes that 0.4.1 has queued
