@@ -27,7 +27,8 @@ func TestNewHandlerIsOfferedStoredMessages(t *testing.T) {
 
 	// The next handler gets them too, although they are no longer UNROUTED, and only if they match.
 	i.Expect(t, 0, "handlers create tax --source shop --since 1h --wait --to "+crm.URL, "3 delivered")
-	_, said := i.Say(t, 0, "handlers", "create", "few", "--source", "shop", "--to", crm.URL+"/few", "--expression", "false")
+	other := crm.URL + "/few"
+	_, said := i.Say(t, 0, "handlers", "create", "few", "--source", "shop", "--to", other, "--expression", "false")
 	if said != "" {
 		t.Errorf("a handler that matches nothing is told %q", said)
 	}

@@ -387,7 +387,7 @@ func TestRelayedEventOutlivesACrash(t *testing.T) {
 	}
 }
 
-// TestCountsThatAreNull: an ORM may drop NOT NULL. A claim that commits but can't be read would hold up its whole batch.
+// TestCountsThatAreNull: an ORM may drop NOT NULL. A claim that commits but can't be read would hold up its batch.
 func TestCountsThatAreNull(t *testing.T) {
 	t.Parallel()
 	s := newService(t)
