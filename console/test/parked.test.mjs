@@ -197,7 +197,9 @@ test('the role read gets no actions', async t => {
   await page.getByRole('link', { name: 'books' }).click()
   await page.getByRole('heading', { name: 'Latest failures' }).waitFor()
   await page.getByText('answered 500').first().waitFor()
-  // The chart's ranges, Copy and the tabs change nothing.
-  assert.equal(await main.locator('button:not([aria-pressed], .copy, [role=tab])').count(), 0)
+  // Apart from the chart's ranges and Copy, the only buttons open the finding's explanation.
+  await main.getByRole('button', { name: 'Show details' }).waitFor()
+  const buttons = main.locator('button:not([aria-pressed], .copy, .problem)')
+  assert.deepEqual(await buttons.allTextContents(), ['Show details'])
   await look(page, 'handler-read')
 })
