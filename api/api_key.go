@@ -32,7 +32,8 @@ func (s *server) setAPIKey(ctx context.Context, before, source *inbox.Source, gi
 	const again = "must be given again, or removed, because this request changes where the key is sent or what it reads"
 	switch {
 	case given != nil && *given == "":
-		source.APIKey, source.APIKeyFor = "", ""
+		source.APIKey = ""
+		source.APIKeyFor = ""
 		return nil
 	case given != nil:
 		return s.enterAPIKey(ctx, source, *given)
@@ -67,7 +68,9 @@ func (s *server) enterAPIKey(ctx context.Context, source *inbox.Source, text str
 	case text == storedSecret:
 		return invalid("api_key", "is masked; omit the field to keep the stored key")
 	}
-	if source.APIKey, source.APIKeyFor = inbox.Secret(text), ""; isMissing(source.APIKey) {
+	source.APIKey = inbox.Secret(text)
+	source.APIKeyFor = ""
+	if isMissing(source.APIKey) {
 		return nil
 	}
 	host, err := s.cfg.Gaps.Host(source)

@@ -146,7 +146,8 @@ func probeOf(h *inbox.Handler) brokerProbe {
 func (p *brokerProbes) lookUp(_ context.Context, h *inbox.Handler) inbox.Result {
 	result, ok := p.results[probeOf(h)]
 	if !ok {
-		p.wanted, result = append(p.wanted, h), inbox.Result{Uncounted: true}
+		p.wanted = append(p.wanted, h)
+		result = inbox.Result{Uncounted: true}
 	}
 	return result
 }
@@ -180,7 +181,10 @@ type applier struct {
 
 func newApplier(c Config, store ApplyStore, in *ApplyRequest, probes *brokerProbes) *applier {
 	entry := &entryStore{Store: store}
-	c.Store, c.Changed, c.SourceHealth, c.HandlerHealth = entry, nil, nil, nil
+	c.Store = entry
+	c.Changed = nil
+	c.SourceHealth = nil
+	c.HandlerHealth = nil
 	if c.AsProvider != nil { // the snapshot is only used for warnings in responses, which an apply drops
 		empty := &inbox.Snapshot{}
 		c.AsProvider = &asprovider.Builder{Sheets: c.AsProvider.Sheets, Snapshot: func() *inbox.Snapshot { return empty }}
@@ -309,7 +313,8 @@ func (a *applier) refusal() error {
 	}
 	all := &apiError{kind: ProblemForbidden, detail: "Nothing was changed."}
 	for _, e := range a.refusals {
-		if all.fields = append(all.fields, e.fields...); e.kind != ProblemForbidden {
+		all.fields = append(all.fields, e.fields...)
+		if e.kind != ProblemForbidden {
 			all.kind = ProblemInvalid
 		}
 	}
@@ -348,15 +353,18 @@ func (a *applier) record(object inbox.Object, before, after entry, secret string
 
 // diffEntries lists the fields that differ. Members of objects are compared one by one.
 func diffEntries(before, after entry) []FieldChange {
-	was, is := flatten(before), flatten(after)
-	from, to := make(map[string]string), make(map[string]string)
+	was := flatten(before)
+	is := flatten(after)
+	from := make(map[string]string)
+	to := make(map[string]string)
 	for _, f := range was {
 		from[f.name] = string(f.value)
 	}
 	for _, f := range is {
 		to[f.name] = string(f.value)
 	}
-	changes, listed := []FieldChange{}, map[string]bool{"name": true}
+	changes := []FieldChange{}
+	listed := map[string]bool{"name": true}
 	for _, f := range slices.Concat(is, was) {
 		if from[f.name] != to[f.name] && !listed[f.name] {
 			listed[f.name] = true
@@ -415,7 +423,8 @@ func markURL(e, before entry, field string, was, is inbox.Secret) {
 // changeOf fills the body of a PATCH request that turns the stored settings into the wanted ones, and reports whether
 // they differ. The body also has the settings that the entry repeats, so that the operation checks them together.
 func changeOf(stored, wanted entry, in, body any) (differs bool, err error) {
-	given, changeable := fieldsOf(in), fieldsOf(body)
+	given := fieldsOf(in)
+	changeable := fieldsOf(body)
 	var fields entry
 	for _, f := range wanted {
 		changed := !slices.Equal(f.value, stored.value(f.name))

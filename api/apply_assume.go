@@ -14,7 +14,7 @@ import (
 func (g *guesses) assumeSecrets(given []string, secrets *[]inbox.Secret, info *[]inbox.SecretInfo) {
 	stored := permanentSecrets(*info)
 	if !g.secrets || !slices.EqualFunc(given, stored, func(text string, s inbox.Secret) bool {
-		return isLiteral(text) && isHidden(s) || !isHidden(s) && text == s.Reveal()
+		return (isLiteral(text) && isHidden(s)) || (!isHidden(s) && text == s.Reveal())
 	}) {
 		return
 	}
@@ -35,7 +35,8 @@ func (g *guesses) assumeTarget(url string, in *Credentials, whole *inbox.Secret,
 		g.url, *whole = false, inbox.Secret(url)
 	}
 	masked := func(c *inbox.Credentials) *inbox.Credentials {
-		if c = mapPrivate(c, func(inbox.Secret) inbox.Secret { return storedSecret }); c != nil && c.OAuth2 != nil {
+		c = mapPrivate(c, func(inbox.Secret) inbox.Secret { return storedSecret })
+		if c != nil && c.OAuth2 != nil {
 			c.OAuth2.TokenURL = inbox.MaskURL(c.OAuth2.TokenURL, nil)
 		}
 		return c

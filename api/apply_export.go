@@ -38,7 +38,8 @@ func (s *server) ExportConfiguration(
 	}
 	exists := map[string]bool{"*": true, inbox.OwnSource: true}
 	for _, source := range sources {
-		if exists[source.Name] = true; !scope(ctx).Source(source.Name) {
+		exists[source.Name] = true
+		if !scope(ctx).Source(source.Name) {
 			continue
 		}
 		if err := checkReadable(inbox.KindSource, source.Name, source.Credentials); err != nil {
@@ -76,7 +77,7 @@ func checkReadable(kind, name string, c *inbox.Credentials) error {
 
 // maskSecret returns a reference unchanged, and storedSecret for any other secret.
 func maskSecret(s inbox.Secret) string {
-	if s == "" || s.Reference() && !isMissing(s) {
+	if s == "" || (s.Reference() && !isMissing(s)) {
 		return s.Reveal()
 	}
 	return storedSecret

@@ -58,7 +58,7 @@ func mapFields(
 ) *inbox.Credentials {
 	selected := make(map[inbox.Secret]bool)
 	for field, s := range c.SecretsByField() {
-		selected[s] = selected[s] || isHidden(s) && selects(field, s)
+		selected[s] = selected[s] || (isHidden(s) && selects(field, s))
 	}
 	return mapSecrets(c, func(s inbox.Secret) inbox.Secret {
 		if selected[s] {
@@ -73,7 +73,7 @@ func guessesOf(secrets []string, in *Credentials, url, storedURL string, stored 
 	g := guesses{secrets: slices.ContainsFunc(secrets, isLiteral), url: mayEqualURL(url, storedURL, stored)}
 	given := toCredentials(in)
 	for field, s := range given.SecretsByField() {
-		g.credentials = g.credentials || isLiteral(s.Reveal()) && !isPublic(field)
+		g.credentials = g.credentials || (isLiteral(s.Reveal()) && !isPublic(field))
 	}
 	if given != nil && given.OAuth2 != nil && inbox.MaskURL(given.OAuth2.TokenURL, nil) != given.OAuth2.TokenURL {
 		g.credentials = true
@@ -109,11 +109,13 @@ func (g *guesses) prepare(secrets *[]string, in **Credentials, url *string, stor
 	}
 	if g.credentials {
 		masked := mapPrivate(toCredentials(*in), func(inbox.Secret) inbox.Secret { return storedSecret })
-		if *in = revealCredentials(masked); masked.OAuth2 != nil {
+		*in = revealCredentials(masked)
+		if masked.OAuth2 != nil {
 			(*in).OAuth2.TokenURL = inbox.MaskURL(masked.OAuth2.TokenURL, nil)
 		}
 	}
-	g.url, g.credentials = false, false
+	g.url = false
+	g.credentials = false
 }
 
 func (g guesses) hideSecrets(secrets *[]inbox.Secret, info *[]inbox.SecretInfo) {
@@ -132,7 +134,8 @@ func (g guesses) hideTarget(masked string, whole *inbox.Secret, c **inbox.Creden
 		*whole = inbox.Secret(decoyURL(masked))
 	}
 	if g.credentials && !(*c).Empty() {
-		if *c = mapPrivate(*c, decoy); (*c).OAuth2 != nil {
+		*c = mapPrivate(*c, decoy)
+		if (*c).OAuth2 != nil {
 			(*c).OAuth2.TokenURL = decoyURL(inbox.MaskURL((*c).OAuth2.TokenURL, nil))
 		}
 	}
@@ -145,7 +148,7 @@ func (g guesses) hideKeys(s *inbox.Source) {
 	}
 	s.AccessKeys = slices.Clone(s.AccessKeys)
 	for i, key := range s.AccessKeys {
-		if key.Basic() && g.password || !key.Basic() && g.pathToken {
+		if (key.Basic() && g.password) || (!key.Basic() && g.pathToken) {
 			s.AccessKeys[i].Secret = decoy(key.Secret)
 		}
 	}

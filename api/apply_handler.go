@@ -18,7 +18,9 @@ func (a *applier) applyHandler(ctx context.Context, path string, in *NewHandler)
 	}
 	a.noteLiterals(path, in.Secrets, in.Credentials, "url", in.URL)
 	a.noteAlertURL(path, in)
-	object, changed, generated := inbox.Object{Kind: inbox.KindHandler, Name: in.Name}, true, ""
+	object := inbox.Object{Kind: inbox.KindHandler, Name: in.Name}
+	changed := true
+	generated := ""
 	a.entry.subscribed = in.Sources
 	var guessed guesses
 	before, err := a.store.Handler(ctx, in.Name)
@@ -60,7 +62,8 @@ func (a *applier) applyHandler(ctx context.Context, path string, in *NewHandler)
 		after.Credentials = hideChanged(after.Credentials, before.Credentials)
 	}
 	mask := maskForDiff(slices.AppendSeq(slices.Clone(before.Secrets), maps.Values(before.Credentials.SecretsByField())))
-	was, is := handlerEntry(before, mask), handlerEntry(after, mask)
+	was := handlerEntry(before, mask)
+	is := handlerEntry(after, mask)
 	markURL(was, nil, "url", "", before.SecretURL)
 	markURL(is, was, "url", before.SecretURL, after.SecretURL)
 	a.record(object, was, is, "")

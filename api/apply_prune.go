@@ -58,7 +58,8 @@ func (a *applier) settleOwnership(ctx context.Context, owners map[inbox.Object]s
 			others[owners[object]]++
 		}
 	}
-	if delete(taken, ""); len(taken) > 0 {
+	delete(taken, "")
+	if len(taken) > 0 {
 		a.note("", "The owner %q takes over entries that other owners applied last: %s.", owner, countsText(taken))
 	}
 	if len(adopted) > 0 {
@@ -145,7 +146,8 @@ func (a *applier) prune(ctx context.Context, objects []inbox.Object, handlers []
 			if discarded, err = a.store.UnfinishedDeliveries(ctx, id); err != nil {
 				return err
 			}
-			change.DiscardedDeliveries, pruned[object.Name] = &discarded, true
+			change.DiscardedDeliveries = &discarded
+			pruned[object.Name] = true
 			_, err = a.api.DeleteHandler(ctx, DeleteHandlerRequestObject{Name: object.Name})
 		} else {
 			a.checkSubscribers(ctx, object.Name, slices.DeleteFunc(subscribers[object.Name], isPruned))

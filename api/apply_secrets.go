@@ -63,7 +63,8 @@ func credentialsChange(in *Credentials, stored *inbox.Credentials) (*Credentials
 	}
 	const giveAll = "has ***, but credentials that change must be given completely. Use references, or change " +
 		"them with --credentials-file first"
-	have, secrets := stored.SecretsByField(), given.SecretsByField()
+	have := stored.SecretsByField()
+	secrets := given.SecretsByField()
 	for _, field := range slices.Sorted(maps.Keys(secrets)) {
 		if secrets[field] != storedSecret {
 			continue
@@ -105,7 +106,8 @@ func sameCredentials(given, stored *inbox.Credentials) bool {
 		}
 	}
 	hide := func(inbox.Secret) inbox.Secret { return storedSecret }
-	a, b := mapSecrets(given, hide), mapSecrets(stored, hide)
+	a := mapSecrets(given, hide)
+	b := mapSecrets(stored, hide)
 	if a.OAuth2 != nil && b.OAuth2 != nil && a.OAuth2.TokenURL == inbox.MaskURL(b.OAuth2.TokenURL, nil) {
 		a.OAuth2.TokenURL = b.OAuth2.TokenURL
 	}

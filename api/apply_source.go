@@ -22,7 +22,8 @@ func (a *applier) applySource(ctx context.Context, path string, in *NewSource) e
 		a.noteLiteral(path+".access.path_token", or(access.PathToken, ""))
 		a.noteLiteral(path+".access.password", or(access.Password, ""))
 	}
-	object, changed := inbox.Object{Kind: inbox.KindSource, Name: in.Name}, true
+	object := inbox.Object{Kind: inbox.KindSource, Name: in.Name}
+	changed := true
 	var guessed guesses
 	before, err := a.store.Source(ctx, in.Name)
 	if err == nil {
@@ -67,7 +68,8 @@ func (a *applier) applySource(ctx context.Context, path string, in *NewSource) e
 	known := slices.AppendSeq([]inbox.Secret{before.PathToken()}, maps.Values(before.Credentials.SecretsByField()))
 	_, password := before.BasicAuth()
 	mask := maskForDiff(append(slices.Concat(known, before.Secrets), password, before.APIKey))
-	was, is := a.api.sourceEntry(before, mask), a.api.sourceEntry(after, mask)
+	was := a.api.sourceEntry(before, mask)
+	is := a.api.sourceEntry(after, mask)
 	markURL(was, nil, "queue", "", before.SecretQueue)
 	markURL(is, was, "queue", before.SecretQueue, after.SecretQueue)
 	a.record(object, was, is, "")
@@ -111,7 +113,8 @@ func (a *applier) wantedSource(path string, stored *inbox.Source, in *NewSource)
 			return nil, mockWithSecrets()
 		}
 		// These were generated with the mock.
-		wanted.Settings, wanted.PublicURL = stored.Settings, stored.PublicURL
+		wanted.Settings = stored.Settings
+		wanted.PublicURL = stored.PublicURL
 	}
 	applySettings(inbox.SourceSettings(wanted), in)
 	if !urlChanged(wanted.Queue, stored.Queue, stored.SecretQueue) {
@@ -150,7 +153,8 @@ func (a *applier) changeSource(ctx context.Context, path string, stored *inbox.S
 	if err != nil {
 		return false, err
 	}
-	if change.Variant = nil; wanted.Provider != stored.Provider || wanted.Variant != stored.Variant {
+	change.Variant = nil
+	if wanted.Provider != stored.Provider || wanted.Variant != stored.Variant {
 		change.Variant = &wanted.Variant
 	}
 	if change.Access, err = accessChange(in.Access, stored); err != nil {
@@ -180,7 +184,8 @@ func (a *applier) changeSource(ctx context.Context, path string, stored *inbox.S
 		}
 		secrets = nil
 	}
-	if change.Secrets = secrets; !differs && secrets == nil {
+	change.Secrets = secrets
+	if !differs && secrets == nil {
 		return false, nil
 	}
 	err = send(change)
@@ -215,7 +220,8 @@ func (a *applier) noteOmitted(path string, in *NewSource, stored *inbox.Source) 
 
 // accessChange returns the part of an entry's access that differs from the stored source, or nil.
 func accessChange(in *Access, stored *inbox.Source) (*Access, error) {
-	given, change := or(in, Access{}), Access{}
+	given := or(in, Access{})
+	change := Access{}
 	var wanted inbox.Source
 	// Only keys can fail.
 	_ = setAccess(context.Background(), &wanted, &Access{Networks: given.Networks}, time.Time{})
@@ -242,11 +248,13 @@ func accessChange(in *Access, stored *inbox.Source) (*Access, error) {
 		}
 	case or(given.Password, storedSecret) != storedSecret:
 		if *given.Username != username || *given.Password != password.Reveal() {
-			change.Username, change.Password = given.Username, given.Password
+			change.Username = given.Username
+			change.Password = given.Password
 		}
 	case *given.Username == username:
 	case password == "" || isMissing(password):
-		change.Username, change.Password = given.Username, missing
+		change.Username = given.Username
+		change.Password = missing
 	default:
 		return nil, invalid("access.password", "must be given again, because the username changes")
 	}

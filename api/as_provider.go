@@ -171,7 +171,7 @@ func (s *server) providerRequest(
 	field, to string, m *inbox.Message, attempt asprovider.Attempt,
 ) (string, *asprovider.Request, error) {
 	u, err := url.Parse(to)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" {
 		return "", nil, invalid(field, "must be an http or https URL")
 	}
 	attempt.URL = u

@@ -37,7 +37,8 @@ func maskAudited(document json.RawMessage) json.RawMessage {
 		for n, word := range words {
 			words[n] = inbox.MaskURL(word, nil)
 		}
-		if kinds[i] = strings.Join(words, " "); kinds[i] != kind {
+		kinds[i] = strings.Join(words, " ")
+		if kinds[i] != kind {
 			set("credentials", kinds)
 		}
 	}

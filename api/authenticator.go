@@ -52,7 +52,8 @@ func (c credential) token(ctx context.Context) (*inbox.OperatorToken, error) {
 // credential reads the credential from a request. A bearer token takes precedence over a cookie.
 func (g *authenticator) credential(r *http.Request) (credential, error) {
 	scheme, text, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-	if text = strings.TrimSpace(text); strings.EqualFold(scheme, "Bearer") && text != "" {
+	text = strings.TrimSpace(text)
+	if strings.EqualFold(scheme, "Bearer") && text != "" {
 		c := credential{hash: sha256.Sum256([]byte(text)), find: g.tokens.TokenByHash}
 		if g.sessions != nil && r.Method == http.MethodPost && r.URL.Path == prefix+"/session" {
 			c.find = g.tokenOrLink

@@ -95,7 +95,7 @@ func TestDroppedCredentialsAreNamed(t *testing.T) {
 	} {
 		warnings := into[api.HandlerView](t,
 			g.must(t, 200, "PATCH", "/api/v1/handlers/books", `{"credentials": {`+step.credentials+`}}`)).Warnings
-		if got := strings.Join(warnings, " "); !strings.Contains(got, step.dropped) || step.dropped == "" && got != "" {
+		if got := strings.Join(warnings, " "); !strings.Contains(got, step.dropped) || (step.dropped == "" && got != "") {
 			t.Errorf("after {%s}, the warnings are %q, want %q", step.credentials, got, step.dropped)
 		}
 	}

@@ -79,7 +79,8 @@ func encodeForPrintf(text string) (quoted string, escaped bool) {
 	)
 	for i := range len(text) {
 		if len(line) >= maxQuotedLine {
-			lines, line = append(lines, shell.Quote(string(line))), line[:0]
+			lines = append(lines, shell.Quote(string(line)))
+			line = line[:0]
 		}
 		if b := text[i]; plain(b) {
 			line = append(line, b)

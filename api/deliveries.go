@@ -28,7 +28,8 @@ func (s *server) ListDeliveries(
 	if filter.Job, err = s.jobFilter(ctx, p.Job); err != nil {
 		return nil, err
 	}
-	if filter.Skipped = or(p.Skipped, false); filter.Skipped && filter.Job == 0 {
+	filter.Skipped = or(p.Skipped, false)
+	if filter.Skipped && filter.Job == 0 {
 		return nil, invalid("skipped", "needs a job")
 	}
 	name := "deliveries" + sel.Expression + sel.Text

@@ -97,7 +97,8 @@ func TestTwoOperators(t *testing.T) {
 		parked := into[api.DeliveryList](t, g.must(t, 200, "GET", "/api/v1/deliveries?status=MANUAL_REQUIRED", "")).Items[0]
 		seen := fmt.Sprintf(`{"claim_seq": %d}`, parked.ClaimSeq)
 		actions := []string{"retry", "discard", "done", "retry"}
-		requests, answers := make([]*http.Request, len(actions)), make([]answer, len(actions))
+		requests := make([]*http.Request, len(actions))
+		answers := make([]answer, len(actions))
 		for i, action := range actions {
 			var err error
 			requests[i], err = http.NewRequestWithContext(t.Context(), "POST",

@@ -17,7 +17,7 @@ func (s *server) newDisclosures(before, after []string) []string {
 // signatures, so it gets the password again when the source changes back.
 func (s *server) sourceDisclosures(ctx context.Context, before, after *inbox.Source) []string {
 	b := s.cfg.AsProvider
-	if b == nil || !b.SendsSecret(after) || b.SendsSecret(before) && before.Provider == after.Provider {
+	if b == nil || !b.SendsSecret(after) || (b.SendsSecret(before) && before.Provider == after.Provider) {
 		return nil
 	}
 	handlers, _ := s.cfg.Store.Handlers(ctx) // the change is stored, so a missing warning must not fail it

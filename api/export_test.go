@@ -4,7 +4,8 @@ import "github.com/inboxd/inboxd/inbox"
 
 // Permissions returns each operation's required role, and whether the operation accepts scoped tokens.
 func Permissions() (roles map[string]inbox.Role, scoped map[string]bool) {
-	roles, scoped = make(map[string]inbox.Role), make(map[string]bool)
+	roles = make(map[string]inbox.Role)
+	scoped = make(map[string]bool)
 	for operation, n := range permissions {
 		roles[operation], scoped[operation] = n.role, n.scoped
 	}

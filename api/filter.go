@@ -23,7 +23,7 @@ func idNamed(
 		return 0, nil
 	}
 	id, err := find(ctx, *name)
-	if errors.Is(err, inbox.ErrNotFound) || err == nil && !inReach(id) {
+	if errors.Is(err, inbox.ErrNotFound) || (err == nil && !inReach(id)) {
 		return 0, invalid(field, fmt.Sprintf("no %s has the name %q", field, *name))
 	}
 	return id, err

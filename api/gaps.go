@@ -52,7 +52,7 @@ func (s *server) ListGaps(ctx context.Context, _ ListGapsRequestObject) (ListGap
 		return nil, err
 	}
 	items, err := s.showGaps(ctx, slices.DeleteFunc(sources, func(source *inbox.Source) bool {
-		return !within(ctx).Source(source.ID) || source.APIKey == "" && s.eventFacts(source) == nil
+		return !within(ctx).Source(source.ID) || (source.APIKey == "" && s.eventFacts(source) == nil)
 	}))
 	return ListGaps200JSONResponse{Items: items}, err
 }

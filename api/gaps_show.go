@@ -87,7 +87,8 @@ func completeness(source *inbox.Source, facts *providers.EventFacts, g *inbox.Ga
 	if facts.Sees != "events" {
 		state, summary = GapsAttemptsComplete, "All that the provider tried to send "+span+" is here"
 	}
-	if summary += exceptions(source, g) + "."; state == GapsAttemptsComplete {
+	summary += exceptions(source, g) + "."
+	if state == GapsAttemptsComplete {
 		summary += " Its list can't show the events of a webhook that is switched off."
 	}
 	if g.Error != "" || !source.Enabled {

@@ -50,7 +50,7 @@ func (s *server) checkTarget(ctx context.Context, h *inbox.Handler) error {
 
 // checkChangedTarget runs checkTarget on the handler that would result from a change.
 func (s *server) checkChangedTarget(ctx context.Context, name string, in *HandlerChange) error {
-	if scope(ctx).Everything() || in.URL == nil && in.Credentials == nil {
+	if scope(ctx).Everything() || (in.URL == nil && in.Credentials == nil) {
 		return nil
 	}
 	h, err := s.cfg.Store.Handler(ctx, name)
@@ -73,10 +73,12 @@ func setTarget(ctx context.Context, h *inbox.Handler, in *HandlerChange) (change
 		if err != nil {
 			return false, err
 		}
-		h.URL, changed = url, true
+		h.URL = url
+		changed = true
 	}
 	if given := toCredentials(in.Credentials); in.Credentials != nil && !given.Equal(h.Credentials) {
-		h.Credentials, changed = given, true
+		h.Credentials = given
+		changed = true
 	}
 	return changed, nil
 }
@@ -87,10 +89,10 @@ func identifiesUser(u *inbox.QueueURL, c *inbox.Credentials) bool {
 	if c.Empty() {
 		return false
 	}
-	if strings.HasPrefix(u.Scheme, "amqp") && (u.User == "guest" || c.Basic != nil && c.Basic.Username == "guest") {
+	if strings.HasPrefix(u.Scheme, "amqp") && (u.User == "guest" || (c.Basic != nil && c.Basic.Username == "guest")) {
 		return false
 	}
-	return c.Basic != nil || c.Bearer != "" || c.OAuth2 != nil || c.TLS != nil && c.TLS.Certificate != ""
+	return c.Basic != nil || c.Bearer != "" || c.OAuth2 != nil || (c.TLS != nil && c.TLS.Certificate != "")
 }
 
 // ignoresCredentials reports whether the broker accepts a connection without the handler's credentials. NATS without
@@ -98,7 +100,8 @@ func identifiesUser(u *inbox.QueueURL, c *inbox.Credentials) bool {
 // logins fail if the broker doesn't check them.
 func (s *server) ignoresCredentials(ctx context.Context, u *inbox.QueueURL, h *inbox.Handler) bool {
 	c, probe := h.Credentials, *h
-	probe.Timeout, probe.Credentials = probeTimeout, &inbox.Credentials{}
+	probe.Timeout = probeTimeout
+	probe.Credentials = &inbox.Credentials{}
 	switch {
 	case s.cfg.Ping == nil:
 		return false

@@ -201,7 +201,7 @@ func (s *server) ChangeHandler(
 			s.cfg.AsProvider.Grant(h, sources, unchanged)
 		}
 		newTarget := in.URL != nil || or(in.Format, "") != ""
-		if in.Credentials != nil && !h.Credentials.Empty() || newTarget && handlerkind.TraitsOf(h).OwnURLRules {
+		if (in.Credentials != nil && !h.Credentials.Empty()) || (newTarget && handlerkind.TraitsOf(h).OwnURLRules) {
 			if err := s.checkHandler(h); err != nil {
 				return err
 			}

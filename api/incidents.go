@@ -60,7 +60,8 @@ func showIncident(i *health.Incident, within *inbox.Reach) Incident {
 		shown.Handler = &i.Name
 		// The leader wrote these about all of the handler's deliveries. Its current sources don't say whose those were.
 		if within != nil && within.Sources != nil {
-			shown.Summary, shown.Affected = withheldSummary, nil
+			shown.Summary = withheldSummary
+			shown.Affected = nil
 		}
 	}
 	return shown

@@ -44,7 +44,9 @@ func (s *server) CreateJob(ctx context.Context, request CreateJobRequestObject) 
 	hint := withLateNote(newJobHint(request.Body, job, leftOut), late)
 	if or(in.DryRun, false) {
 		plan, err := s.planJob(ctx, job)
-		plan.FailedHandlers, plan.Late, plan.Hint = leftOut, late, hint
+		plan.FailedHandlers = leftOut
+		plan.Late = late
+		plan.Hint = hint
 		if len(plan.Instead) > 0 && hint == nil {
 			plan.Hint = emptyJobHint(job)
 		}
@@ -129,10 +131,12 @@ func (s *server) newJob(ctx context.Context, in *NewJob) (*inbox.Job, error) {
 			return nil, err
 		}
 	}
-	if filter.Missed = or(f.Missed, false); filter.Missed && (job.Action != inbox.JobReplay || in.ToHandler == nil) {
+	filter.Missed = or(f.Missed, false)
+	if filter.Missed && (job.Action != inbox.JobReplay || in.ToHandler == nil) {
 		return nil, invalid("filter.missed", "requires the action replay and to_handler")
 	}
-	if job.Filter = filter; job.Action == inbox.JobReplay {
+	job.Filter = filter
+	if job.Action == inbox.JobReplay {
 		err = s.checkReplay(ctx, in, job)
 	}
 	return job, err
@@ -200,7 +204,7 @@ func (s *server) setTargets(ctx context.Context, in *NewJob, job *inbox.Job) err
 // handlerInReach returns the handler that a field of the request names.
 func (s *server) handlerInReach(ctx context.Context, field, name string) (*inbox.Handler, error) {
 	h, err := s.cfg.Store.Handler(ctx, name)
-	if errors.Is(err, inbox.ErrNotFound) || err == nil && !within(ctx).Handler(h.ID) {
+	if errors.Is(err, inbox.ErrNotFound) || (err == nil && !within(ctx).Handler(h.ID)) {
 		return nil, invalid(field, fmt.Sprintf("no handler has the name %q", name))
 	}
 	return h, err
@@ -230,7 +234,8 @@ func (s *server) checkReplay(ctx context.Context, in *NewJob, job *inbox.Job) er
 		if err != nil {
 			return err
 		}
-		job.ToHandler, job.ToHandlerName = h.ID, h.Name
+		job.ToHandler = h.ID
+		job.ToHandlerName = h.Name
 	}
 	if f.Missed || f.Status == inbox.Unrouted || f.Status == inbox.Duplicate {
 		for field, given := range map[string]bool{
@@ -344,7 +349,9 @@ func showJob(j *inbox.Job) Job {
 	var handlers []string
 	if j.Targets != nil {
 		handlers, filter.MessageStatus = j.Targets.Names, showStatusList(f)
-		filter.Status, filter.Failed, filter.Waiting = nil, nil, nil
+		filter.Status = nil
+		filter.Failed = nil
+		filter.Waiting = nil
 	}
 	var hint *string
 	if j.Status == inbox.JobEnded && j.Selected == 0 {

@@ -71,7 +71,8 @@ func (s *server) CreateListener(
 	if s.cfg.Listeners == nil {
 		return nil, errNoListeners
 	}
-	in, all := request.Body, []string{"*"}
+	in := request.Body
+	all := []string{"*"}
 	l := &inbox.Listener{Name: in.Name, Sources: all, MessageTypes: all, Target: or(in.To, "")}
 	if in.Sources != nil {
 		l.Sources = in.Sources
@@ -186,7 +187,8 @@ func (s *server) awaitMessages(
 		if err != nil || len(page.Messages) > 0 || !time.Now().Before(deadline) {
 			return page, err
 		}
-		if position = page.Next; page.More {
+		position = page.Next
+		if page.More {
 			continue
 		}
 		if !periodic.Sleep(ctx, listenerInterval) {

@@ -43,7 +43,8 @@ func TestListenersShareABudget(t *testing.T) {
 		page := into[api.PulledMessages](t, g.must(t, 200, "POST", path, from(cursor)))
 		var got []byte
 		for _, m := range page.Items {
-			if got = append(got, m.Body[0]); !bytes.Equal(m.Body, bytes.Repeat(m.Body[:1], 2<<20)) {
+			got = append(got, m.Body[0])
+			if !bytes.Equal(m.Body, bytes.Repeat(m.Body[:1], 2<<20)) {
 				t.Errorf("the body of message %s is damaged", m.ID)
 			}
 		}
@@ -53,7 +54,8 @@ func TestListenersShareABudget(t *testing.T) {
 		return page.Cursor
 	}
 
-	writing, resume := make(chan struct{}), make(chan struct{})
+	writing := make(chan struct{})
+	resume := make(chan struct{})
 	request := httptest.NewRequest(http.MethodPost, path, strings.NewReader(from(created.Cursor)))
 	request.Header = http.Header{"Authorization": {"Bearer " + g.token}, "Content-Type": {"application/json"}}
 	var stalled sync.WaitGroup

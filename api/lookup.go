@@ -45,7 +45,7 @@ func (s *server) LookUp(ctx context.Context, request LookUpRequestObject) (LookU
 func showKeyMatch(m *inbox.MessageState, key string) *Match {
 	for _, s := range browse.Spellings(key) {
 		for _, v := range m.LookupValues {
-			if v.Value == s.Key || v.Value == s.Lower && strings.Contains(v.Key, "lower:") {
+			if v.Value == s.Key || (v.Value == s.Lower && strings.Contains(v.Key, "lower:")) {
 				return &Match{In: "lookup_key", Key: &v.Key, Text: v.Value}
 			}
 		}

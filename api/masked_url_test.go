@@ -28,7 +28,7 @@ func TestChangeOfMaskedURL(t *testing.T) {
 		{g, "https://a.example/***?code=***", 422},
 	} {
 		a := tt.by.send(t, "PATCH", "/api/v1/handlers/pay-out", `{"url": "`+tt.url+`"}`)
-		if a.status != tt.status || a.status == 422 && !strings.Contains(a.text, "each *** replaced by") {
+		if a.status != tt.status || (a.status == 422 && !strings.Contains(a.text, "each *** replaced by")) {
 			t.Errorf("%s = %d %s, want %d", tt.url, a.status, a.text, tt.status)
 		}
 		if tt.status == 200 {

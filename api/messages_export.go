@@ -120,7 +120,8 @@ func (e *messageExport) readPage(
 	}
 	page, searched, err := e.selectedMessages(ctx, e.sel, after, exportPage)
 	if all := e.end.Searched; all != nil && searched != nil {
-		searched.Messages, searched.Failed = all.Messages+searched.Messages, all.Failed+searched.Failed
+		searched.Messages = all.Messages + searched.Messages
+		searched.Failed = all.Failed + searched.Failed
 		searched.Unsearched = some(or(all.Unsearched, 0) + or(searched.Unsearched, 0))
 		searched.Failure = cmp.Or(all.Failure, searched.Failure)
 		searched.UnsearchedDetail = cmp.Or(all.UnsearchedDetail, searched.UnsearchedDetail)
@@ -151,7 +152,8 @@ func (e *messageExport) writePiece(ctx context.Context, piece []*inbox.MessageSt
 		if err := e.writeLine(showDetail(m, showHead(m, signature))); err != nil {
 			return err
 		}
-		m.Headers, m.Body = nil, nil
+		m.Headers = nil
+		m.Body = nil
 		e.end.Messages++
 	}
 	return nil

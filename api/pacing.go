@@ -33,7 +33,7 @@ func checkPacing(h *inbox.Handler) error {
 
 // pacingWarnings names the settings that have no effect, because the handler's sources lack the keys for them.
 func (s *server) pacingWarnings(ctx context.Context, h *inbox.Handler) (warnings []string) {
-	if h.TenantRate == 0 && !h.LatestOnly || checkSubscriptions(scope(ctx), h.Sources) != nil {
+	if (h.TenantRate == 0 && !h.LatestOnly) || checkSubscriptions(scope(ctx), h.Sources) != nil {
 		return nil
 	}
 	sources, err := s.cfg.Store.Sources(ctx)

@@ -23,7 +23,8 @@ func limitErrors(all []FieldError) (shown []FieldError) {
 			break
 		}
 		e = FieldError{Field: shortened(e.Field, maxFieldBytes), Detail: shortened(e.Detail, maxDetailBytes)}
-		shown, size = append(shown, e), size+len(e.Field)+len(e.Detail)
+		shown = append(shown, e)
+		size = size + len(e.Field) + len(e.Detail)
 	}
 	return shown
 }

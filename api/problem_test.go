@@ -40,7 +40,8 @@ func TestBrokenDatabaseConnection(t *testing.T) {
 	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 	request.Header.Set("Authorization", "Bearer any")
 	answer := httptest.NewRecorder()
-	if guarded.ServeHTTP(answer, request); answer.Code != http.StatusServiceUnavailable {
+	guarded.ServeHTTP(answer, request)
+	if answer.Code != http.StatusServiceUnavailable {
 		t.Errorf("answered %d %s, want 503", answer.Code, answer.Body)
 	}
 }

@@ -57,7 +57,8 @@ func (s *server) pullHandler(ctx context.Context, name string) (*inbox.Handler, 
 		if err != nil {
 			return nil, orNotFound(err, "handler", name)
 		}
-		if h = stored; h.Pull {
+		h = stored
+		if h.Pull {
 			s.reload(ctx)
 		}
 	}
@@ -92,7 +93,8 @@ func (s *server) PullDeliveries(
 		return nil, err
 	}
 	ctx = s.openShare(ctx, "handler "+h.Name)
-	in, started := or(request.Body, PullRequest{}), time.Now()
+	in := or(request.Body, PullRequest{})
+	started := time.Now()
 	pulled, err := s.cfg.Pull.Puller.Pull(ctx, h, or(in.Max, defaultPullMax), duration(or(in.Wait, defaultPullWait)))
 	if errors.Is(err, inbox.ErrTooManyPolls) {
 		err = &apiError{kind: ProblemTooManyStreams, detail: "Too many polls are waiting at this instance. Retry later."}
@@ -159,7 +161,9 @@ func (a *pullAnswer) VisitPullDeliveriesResponse(w http.ResponseWriter) error {
 	}
 	if a.abandoned() != nil {
 		a.release()
-		body.Items, bodies, a.release = body.Items[:0], nil, func() {}
+		body.Items = body.Items[:0]
+		bodies = nil
+		a.release = func() {}
 	}
 	if writeWithBodies(w, body, bodies, time.Now().Add(a.handler.Lease())) != nil {
 		a.release()
@@ -266,7 +270,7 @@ func (s *server) limitToPull(ctx context.Context, t *inbox.OperatorToken, in *Ne
 		return invalid("pull", "must not be given together with role, sources or handlers")
 	}
 	h, err := s.cfg.Store.Handler(ctx, *in.Pull)
-	if errors.Is(err, inbox.ErrNotFound) || err == nil && !h.Pull {
+	if errors.Is(err, inbox.ErrNotFound) || (err == nil && !h.Pull) {
 		return invalid("pull", "must be the name of a pull handler")
 	}
 	t.Role, t.Scope = inbox.RolePull, inbox.PullScope(*in.Pull)

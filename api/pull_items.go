@@ -155,7 +155,8 @@ func (r *refReader) accept(index int, id string, delivery inbox.DeliveryID) bool
 	if !isFiller {
 		item = RefusedItem{Index: index, ID: &id, Errors: withinItem(index, r.wrong)}
 	}
-	r.refused, r.wrong = append(r.refused, item), nil
+	r.refused = append(r.refused, item)
+	r.wrong = nil
 	return false
 }
 

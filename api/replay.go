@@ -132,7 +132,7 @@ func failedHandlers(deliveries []inbox.DeliveryState) (names []string) {
 func failedAsRetry(in NewJob) (NewJob, error) {
 	f := &in.Filter
 	status := inbox.Status(or(f.Status, ""))
-	if in.Action != NewJobActionReplay || !or(f.Failed, false) && !hasFailed(status) {
+	if in.Action != NewJobActionReplay || (!or(f.Failed, false) && !hasFailed(status)) {
 		return in, nil
 	}
 	finished := func(s Status) bool { return inbox.Status(s).Finished() }
@@ -156,7 +156,8 @@ func failedAsRetry(in NewJob) (NewJob, error) {
 	}
 	in.Action = NewJobActionRetry
 	if status == inbox.Failed {
-		f.Status, f.Failed = nil, new(true)
+		f.Status = nil
+		f.Failed = new(true)
 	}
 	if in.Handlers != nil {
 		f.Failed = nil // such a retry always includes FAILED deliveries
@@ -171,13 +172,15 @@ func failedAsRetry(in NewJob) (NewJob, error) {
 // one page and ignores errors, because the job must not depend on this advice.
 func (s *server) leftOutByJob(ctx context.Context, j *inbox.Job) []string {
 	f := j.Filter
-	undelivered := f.Missed || f.Also == nil && (f.Status == inbox.Unrouted || f.Status == inbox.Duplicate)
+	undelivered := f.Missed || (f.Also == nil && (f.Status == inbox.Unrouted || f.Status == inbox.Duplicate))
 	if j.Action != inbox.JobReplay || undelivered || !f.DeliveredFrom.IsZero() || !f.DeliveredTo.IsZero() {
 		return nil
 	}
 	f.Status, f.Also = inbox.ManualRequired, []inbox.Status{inbox.Failed}
 	var sel selection
-	sel.Filter, sel.Text, sel.Expression = f, j.Search.Text, j.Search.Expression
+	sel.Filter = f
+	sel.Text = j.Search.Text
+	sel.Expression = j.Search.Expression
 	page, _, _ := s.selectedDeliveries(ctx, sel, inbox.DeliveryID{}, maxSelected)
 	if j.Targets != nil {
 		page.Items = deliveriesTo(page.Items, j.Targets.IDs)

@@ -17,12 +17,14 @@ import (
 // refuseLate refuses a replay of failed deliveries that would also send some that were parked as late, unless it names
 // their handler or their error class. It advises classes, because a handler's name would select its late events too.
 func (s *server) refuseLate(ctx context.Context, j *inbox.Job) error {
-	namesHandlers := j.Targets == nil && j.Handler != "" || j.Targets != nil && j.Targets.IDs != nil
+	namesHandlers := (j.Targets == nil && j.Handler != "") || (j.Targets != nil && j.Targets.IDs != nil)
 	if namesHandlers || j.Filter.LastClass != "" || j.Filter.ErrorClass == inbox.ClassLate {
 		return nil
 	}
 	var sel selection
-	sel.Filter, sel.Text, sel.Expression = j.Filter, j.Search.Text, j.Search.Expression
+	sel.Filter = j.Filter
+	sel.Text = j.Search.Text
+	sel.Expression = j.Search.Expression
 	sel.Filter.Status, sel.Filter.Also, sel.Filter.LastClass = inbox.ManualRequired, nil, inbox.ClassLate
 	handler, err := s.firstHandler(ctx, sel)
 	if handler == "" {
@@ -59,7 +61,8 @@ func (s *server) firstHandler(ctx context.Context, sel selection) (string, error
 		if len(page.Items) > 0 {
 			return page.Items[0].Handler, nil
 		}
-		if after = page.Next; err != nil || after.Message == 0 {
+		after = page.Next
+		if err != nil || after.Message == 0 {
 			return "", err
 		}
 	}
@@ -68,7 +71,7 @@ func (s *server) firstHandler(ctx context.Context, sel selection) (string, error
 // lateInJob counts, by handler, the deliveries that a job would send although they were parked as late. It ignores
 // errors, because the job must not depend on this note.
 func (s *server) lateInJob(ctx context.Context, j *inbox.Job) map[string]int {
-	if j.Action != inbox.JobRetry || j.Filter.LastClass != "" && j.Filter.LastClass != inbox.ClassLate {
+	if j.Action != inbox.JobRetry || (j.Filter.LastClass != "" && j.Filter.LastClass != inbox.ClassLate) {
 		return nil
 	}
 	// A plan can read the whole backlog. Usually nothing is late, and the parked deliveries alone show that.

@@ -182,7 +182,8 @@ func refuseDuplicateKeys(body []byte) error {
 		}
 		if n := len(levels); n > 0 && levels[n-1].names != nil {
 			in := &levels[n-1]
-			if in.value = !in.value; in.value {
+			in.value = !in.value
+			if in.value {
 				name, _ := token.(string)
 				if in.names[name] {
 					return &apiError{kind: ProblemBadRequest, fields: []FieldError{{Field: name, Detail: "must be given once"}}}

@@ -93,7 +93,8 @@ func refuseUnknownFields(path string, value any, t reflect.Type) error {
 		if t.Kind() != reflect.Struct || membersOf(t) == nil {
 			return nil
 		}
-		m, given := membersOf(t), slices.Sorted(maps.Keys(value))
+		m := membersOf(t)
+		given := slices.Sorted(maps.Keys(value))
 		if err := refuseUnknown(path, given, m.names, "field"); err != nil {
 			return err
 		}

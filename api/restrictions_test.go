@@ -78,7 +78,7 @@ func TestTeamSignsNoTextWithReference(t *testing.T) {
 		{team, stored, "", 200},
 	} {
 		a := tt.by.send(t, "PATCH", "/api/v1/sources/pay-in", `{"settings": {`+tt.settings+`}`+tt.others+`}`)
-		if a.status != tt.want || a.status == 422 && fields(into[api.Problem](t, a)) != "secrets" {
+		if a.status != tt.want || (a.status == 422 && fields(into[api.Problem](t, a)) != "secrets") {
 			t.Errorf("the settings %s = %d %s, want %d", tt.settings, a.status, a.text, tt.want)
 		}
 	}

@@ -47,7 +47,8 @@ func (s *server) ListSafeguards(
 	if err != nil {
 		return nil, err
 	}
-	if found = slices.Concat(found, silent, parents); !scope(ctx).Everything() {
+	found = slices.Concat(found, silent, parents)
+	if !scope(ctx).Everything() {
 		found = append(found, inbox.Finding{
 			Severity: inbox.SeverityNote, Kind: "not_examined", Problem: "The spool, alerts and heartbeat weren't checked.",
 			Effect: "That needs a token for all sources and handlers.",

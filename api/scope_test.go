@@ -242,7 +242,7 @@ func TestListsRespectScope(t *testing.T) {
 		}
 		for _, query := range lists[o.id] {
 			a := mine.must(t, 200, "GET", o.path+"?"+query, "")
-			if strings.Contains(a.text, "foreign") || !strings.Contains(a.text, "shop") && !strings.Contains(a.text, "books") {
+			if strings.Contains(a.text, "foreign") || (!strings.Contains(a.text, "shop") && !strings.Contains(a.text, "books")) {
 				t.Errorf("%s?%s shows %s, want what is the shop's and nothing else", o.id, query, a.text)
 			}
 		}

@@ -36,7 +36,8 @@ func joinWarnings(warnings []*inbox.InvalidError) *string {
 
 // showSourceSecrets lists a source's secrets, each with its warning.
 func (s *server) showSourceSecrets(source *inbox.Source) []Secret {
-	list, warnings := showSecrets(source.SecretInfo), s.secretWarnings(source)
+	list := showSecrets(source.SecretInfo)
+	warnings := s.secretWarnings(source)
 	for i := range list {
 		at := slices.IndexFunc(warnings, func(w *inbox.InvalidError) bool { return w.Field == secretField(i) })
 		if at >= 0 {
@@ -79,7 +80,9 @@ func (s *server) checkStrictSecrets(ctx context.Context, source *inbox.Source, s
 		return nil
 	}
 	entered := *source
-	entered.Secrets, entered.SecretInfo, entered.AccessKeys = toSecrets(secrets), nil, nil
+	entered.Secrets = toSecrets(secrets)
+	entered.SecretInfo = nil
+	entered.AccessKeys = nil
 	if access != nil && access.Password != nil {
 		entered.AccessKeys = []inbox.AccessKey{{Username: or(access.Username, ""), Secret: inbox.Secret(*access.Password)}}
 	}

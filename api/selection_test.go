@@ -32,7 +32,8 @@ func (g *gateway) mustRunJob(t *testing.T, body string) (api.Job, string) {
 	for _, d := range into[api.DeliveryList](t, g.must(t, 200, "GET", "/api/v1/deliveries?job="+job.ID, "")).Items {
 		changed = append(changed, d.MessageID+">"+d.Handler)
 	}
-	if slices.Sort(changed); plan.Deliveries != len(changed) {
+	slices.Sort(changed)
+	if plan.Deliveries != len(changed) {
 		t.Errorf("the dry run of %s counts %d, but the job changes %v", body, plan.Deliveries, changed)
 	}
 	return into[api.Job](t, g.must(t, 200, "GET", "/api/v1/jobs/"+job.ID, "")), strings.Join(changed, " ")
@@ -94,7 +95,8 @@ func TestListsAndActionsSelectTheSame(t *testing.T) {
 		}
 		names := make(map[string]string)
 		for _, m := range into[api.MessageList](t, g.must(t, 200, "GET", "/api/v1/messages?"+query, "")).Items {
-			listed, names[m.ID] = append(listed, m.MessageID), m.MessageID
+			listed = append(listed, m.MessageID)
+			names[m.ID] = m.MessageID
 		}
 		lines := strings.Split(strings.TrimSpace(g.must(t, 200, "GET", "/api/v1/export/messages?"+query, "").text), "\n")
 		for _, line := range lines[:len(lines)-1] {

@@ -147,7 +147,8 @@ type server struct {
 func New(c Config) http.Handler {
 	c.Guesses = cmp.Or(c.Guesses, c.Tries, DefaultGuessLimit())
 	s := &server{cfg: c, sessions: c.Store, searches: make(chan struct{}, maxSearches), reader: tailReader{store: c.Store}}
-	s.applies, s.dryRuns = make(chan struct{}, 1), make(chan struct{}, 1)
+	s.applies = make(chan struct{}, 1)
+	s.dryRuns = make(chan struct{}, 1)
 	s.site = newSite(c)
 	s.pollBytes = budget.New(pollBudget)
 	if c.ReadOnly {

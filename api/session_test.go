@@ -231,7 +231,8 @@ func TestSessionReadOnly(t *testing.T) {
 	t.Cleanup(server.Close)
 	g.url = server.URL
 	as := g.as(t, inbox.OperatorToken{Name: "dashboard", Role: inbox.RoleRead, Scope: inbox.Everything()})
-	b, other := as.signIn(t), as.signIn(t)
+	b := as.signIn(t)
+	other := as.signIn(t)
 	if who := into[api.Identity](t, b.send(t, "GET", "/api/v1/session")); !who.ReadOnly || who.ExpiresAt == nil {
 		t.Errorf("it is %+v", who)
 	}

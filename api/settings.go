@@ -31,7 +31,8 @@ func applySettings(settings []inbox.Setting, body any) {
 func showSettings(settings []inbox.Setting, answer any) {
 	fields := fieldsOf(answer)
 	for _, s := range settings {
-		from, to := reflect.ValueOf(s.Field).Elem(), fields[s.Name]
+		from := reflect.ValueOf(s.Field).Elem()
+		to := fields[s.Name]
 		empty := from.IsZero()
 		if d, ok := s.Field.(*time.Duration); ok {
 			from = reflect.ValueOf(formatDuration(*d))

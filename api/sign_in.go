@@ -41,7 +41,8 @@ func (p *People) grant(t *inbox.OperatorToken) error {
 	if p != nil && strings.HasPrefix(t.Subject, p.Issuer+" ") {
 		for _, g := range p.Grants {
 			if slices.Contains(t.Groups, g.Group) {
-				t.Role, t.Scope = g.Role, g.Scope
+				t.Role = g.Role
+				t.Scope = g.Scope
 				return nil
 			}
 		}

@@ -29,8 +29,8 @@ func checkSourceKind(ctx context.Context, source *inbox.Source) error {
 // a new source. given is true if the request contains the secrets.
 func (s *server) checkSecretUse(ctx context.Context, before, after *inbox.Source, given bool) error {
 	moved := before == nil || before.Provider != after.Provider ||
-		before.Variant != after.Variant && s.variantOf(before).Name != s.variantOf(after).Name
-	if !moved && bytes.Equal(before.Settings, after.Settings) || s.cfg.Catalog == nil {
+		(before.Variant != after.Variant && s.variantOf(before).Name != s.variantOf(after).Name)
+	if (!moved && bytes.Equal(before.Settings, after.Settings)) || s.cfg.Catalog == nil {
 		return nil
 	}
 	if err := s.checkSecretPlaces(before, after); err != nil {
@@ -63,7 +63,8 @@ func (s *server) checkSecretPlaces(before, after *inbox.Source) error {
 	}
 	was, _ := fromJSON(before.Settings).(map[string]any)
 	is, _ := fromJSON(after.Settings).(map[string]any)
-	changed, stored := map[string]bool{}, map[string]bool{}
+	changed := map[string]bool{}
+	stored := map[string]bool{}
 	for _, settings := range []map[string]any{was, is} {
 		for name := range settings {
 			changed[name] = !reflect.DeepEqual(was[name], is[name])

@@ -323,7 +323,8 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 	}
 	switch {
 	case tested.RefusedFor != "":
-		shown.Result, shown.RefusedFor = TestRefused, &tested.RefusedFor
+		shown.Result = TestRefused
+		shown.RefusedFor = &tested.RefusedFor
 		shown.Advice = new(s.refusalAdvice(source.Name, tested.RefusedFor, source))
 	case tested.Duplicate:
 		shown.Result = TestDuplicate

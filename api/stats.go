@@ -113,7 +113,8 @@ func (s *server) GetHistory(ctx context.Context, request GetHistoryRequestObject
 	p := request.Params
 	to := or(p.To, time.Now())
 	from := or(p.From, to.Add(-time.Hour))
-	p.From, p.To = &from, &to
+	p.From = &from
+	p.To = &to
 	f, err := s.selection(ctx, p)
 	if err != nil {
 		return nil, err

@@ -16,11 +16,13 @@ var statusTypes = []reflect.Type{
 // spellStatuses gives the statuses in a request's parameters or filter their usual spelling. It runs before the
 // validation, so operations, cursors and stored jobs never see another one.
 func spellStatuses(fields reflect.Value) {
-	if fields = reflect.Indirect(fields); fields.Kind() != reflect.Struct {
+	fields = reflect.Indirect(fields)
+	if fields.Kind() != reflect.Struct {
 		return
 	}
 	for _, field := range fields.Fields() {
-		switch field = reflect.Indirect(field); {
+		field = reflect.Indirect(field)
+		switch {
 		case !field.IsValid():
 		case slices.Contains(statusTypes, field.Type()):
 			field.SetString(filters.SpellStatuses(field.String()))

@@ -79,7 +79,7 @@ func (s *server) TrySubscription(
 			break
 		}
 		m, err := s.cfg.Store.Message(ctx, id) // load one at a time, because bodies can be large
-		if errors.Is(err, inbox.ErrNotFound) || err == nil && m.Erased() {
+		if errors.Is(err, inbox.ErrNotFound) || (err == nil && m.Erased()) {
 			continue
 		}
 		if err != nil {

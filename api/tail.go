@@ -94,7 +94,8 @@ func (s *server) streamEvents(ctx context.Context, t *tail, page inbox.TailPage)
 			if t.write(page, !caughtUp && !page.More) != nil {
 				return nil // the client has disconnected
 			}
-			if more = page.More; more {
+			more = page.More
+			if more {
 				var err error
 				if page, err = s.poll(ctx, t.filter, page.Next); err != nil {
 					return err
@@ -116,7 +117,8 @@ func (s *server) streamEvents(ctx context.Context, t *tail, page inbox.TailPage)
 func (s *server) follow(ctx context.Context, t *tail, position string) (next string, over bool, err error) {
 	follower, leave := s.reader.follow(t.filter.SourceID)
 	defer leave()
-	filter, checked := t.filter, time.Time{}
+	filter := t.filter
+	checked := time.Time{}
 	for joined := false; ; joined = true {
 		var page inbox.TailPage
 		select {
@@ -197,7 +199,8 @@ func (t *streamCounter) enter(ctx context.Context) (leave func(), err error) {
 		defer t.mu.Unlock()
 		t.all--
 		if limited {
-			if t.scoped[token]--; t.scoped[token] == 0 {
+			t.scoped[token]--
+			if t.scoped[token] == 0 {
 				delete(t.scoped, token)
 			}
 		}

@@ -131,7 +131,8 @@ func (r *tailReader) send(poller *tailPoller, page inbox.TailPage) {
 		case f.state == followerNew, f.state == followerWaiting && page.More:
 			continue
 		case f.state == followerWaiting:
-			f.state, next = followerActive, inbox.TailPage{Next: page.Next}
+			f.state = followerActive
+			next = inbox.TailPage{Next: page.Next}
 		}
 		select {
 		case f.pages <- next:

@@ -35,7 +35,8 @@ func actor(ctx context.Context) inbox.Actor {
 	if token, ok := ctx.Value(tokenKey{}).(*inbox.OperatorToken); ok {
 		by := inbox.Actor{Name: token.Name, TokenID: token.ID, Within: within(ctx)}
 		if in := applying(ctx); in != nil {
-			by.Reason, by.Note = or(in.Reason, ""), "applied for the owner "+in.Owner
+			by.Reason = or(in.Reason, "")
+			by.Note = "applied for the owner " + in.Owner
 		}
 		return by
 	}

@@ -38,7 +38,8 @@ func (s *server) tryTransform(
 	ctx context.Context, h *inbox.Handler, source *inbox.Source, m *inbox.Message, item *TriedMessage,
 ) (size int, err error) {
 	if input, err := m.DecodedBody(); err == nil && len(input) <= maxTriedBytes {
-		item.Input, size = new(strings.ToValidUTF8(string(input), "\uFFFD")), len(input)
+		item.Input = new(strings.ToValidUTF8(string(input), "\uFFFD"))
+		size = len(input)
 	}
 	out, err := s.cfg.Transforms.Outgoing(ctx, h, source, m)
 	if err != nil {
@@ -76,7 +77,8 @@ func (s *server) GetSentBody(ctx context.Context, request GetSentBodyRequestObje
 	if err != nil {
 		return nil, orNotFound(err, "delivery", request.ID)
 	}
-	body, err := []byte(nil), inbox.ErrNotFound
+	body := []byte(nil)
+	err = inbox.ErrNotFound
 	if s.cfg.Transforms != nil {
 		body, err = s.cfg.Transforms.SentBody(ctx, id, or(request.Params.ClaimSeq, 0))
 	}

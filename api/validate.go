@@ -46,7 +46,7 @@ func newValidator() *validator.Validate {
 		"content_type": func(f validator.FieldLevel) bool {
 			text := f.Field().String()
 			kind, _, err := mime.ParseMediaType(text)
-			return text == "" || err == nil && strings.Contains(kind, "/") && !strings.ContainsFunc(text, unicode.IsControl)
+			return text == "" || (err == nil && strings.Contains(kind, "/") && !strings.ContainsFunc(text, unicode.IsControl))
 		},
 		"glob": func(f validator.FieldLevel) bool {
 			_, err := path.Match(f.Field().String(), "")

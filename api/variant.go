@@ -60,7 +60,7 @@ func (s *server) changeVariant(source, before *inbox.Source, chosen bool) {
 // isFormerDefault reports whether a source may have got its variant by naming none, now or when the default was
 // another one, in a sheet whose default has changed.
 func (s *server) isFormerDefault(source *inbox.Source) bool {
-	return s.hasStoredDefault(source) || s.defaultVariant(source.Provider) != "" && s.hasUnnamedVariant(source)
+	return s.hasStoredDefault(source) || (s.defaultVariant(source.Provider) != "" && s.hasUnnamedVariant(source))
 }
 
 // hasUnnamedVariant reports whether a source uses the same variant as stored sources that have no variant.
@@ -73,7 +73,7 @@ func (s *server) hasUnnamedVariant(source *inbox.Source) bool {
 // default, or a variant that the default replaces, directly or through others.
 func (s *server) hasStoredDefault(source *inbox.Source) bool {
 	current := s.defaultVariant(source.Provider)
-	if current == "" || source.Variant != current && s.hasUnnamedVariant(source) {
+	if current == "" || (source.Variant != current && s.hasUnnamedVariant(source)) {
 		return false
 	}
 	name := source.Variant

@@ -111,7 +111,8 @@ func TestFormerDefaultStays(t *testing.T) {
 		{"other", "fourth"},
 	} {
 		for _, way := range []string{"update", "apply", "move"} {
-			name, want := way+"-"+cmp.Or(tt.stored, "unnamed"), tt.want
+			name := way + "-" + cmp.Or(tt.stored, "unnamed")
+			want := tt.want
 			if err := g.DB.CreateSource(t.Context(), operator, &inbox.Source{
 				Name: name, Provider: "till", Variant: tt.stored, Settings: []byte("{}"),
 				Secrets: []inbox.Secret{"s"}, Enabled: true, Retention: inbox.DefaultRetention,

@@ -86,7 +86,8 @@ func TestNoUploadIsLeft(t *testing.T) {
 		}
 		left = append(left, upload.Key)
 	}
-	if slices.Sort(left); !slices.Equal(left, []string{young, foreign}) {
+	slices.Sort(left)
+	if !slices.Equal(left, []string{young, foreign}) {
 		t.Errorf("left are the uploads %q, want the young one and the other prefix's", left)
 	}
 }

@@ -32,7 +32,8 @@ func (f *fakeStore) ExportDay(
 	_ context.Context, _ *inbox.ExpiredDay, after int64, each func(*inbox.ArchivedMessage) (bool, error),
 ) (next int64, unfinished []int64, err error) {
 	for i, m := range f.messages[after:min(int(after)+7, len(f.messages))] {
-		if next = after + int64(i) + 1; m == nil {
+		next = after + int64(i) + 1
+		if m == nil {
 			unfinished = append(unfinished, next)
 			continue
 		}

@@ -42,7 +42,8 @@ func (e *Exporter) Export(ctx context.Context, day *inbox.ExpiredDay) (messages 
 		if err != nil {
 			return 0, nil, err
 		}
-		if unfinished = append(unfinished, left...); len(unfinished) > inbox.MaxUnfinished {
+		unfinished = append(unfinished, left...)
+		if len(unfinished) > inbox.MaxUnfinished {
 			return 0, nil, inbox.ErrUnfinished
 		}
 		if next == 0 {

@@ -100,7 +100,8 @@ func (cmd *burstCommand) measureSetting(
 		return 0, 0, err
 	}
 	defer rig.stop()
-	before, started := serverCPU(ctx, conn), time.Now()
+	before := serverCPU(ctx, conn)
+	started := time.Now()
 	err = rig.sendAll(ctx, cmd.Connections, messages, func(n int) (id, tenant string) {
 		return fmt.Sprint("evt_", n), fmt.Sprint("acct_", n%max(tenants, 1))
 	})
@@ -136,7 +137,8 @@ func (cmd *burstCommand) measureFairness(ctx context.Context, conn *pgx.Conn, da
 	}
 	defer rig.stop()
 	var stored time.Duration
-	started, over := time.Now(), make(chan struct{})
+	started := time.Now()
+	over := make(chan struct{})
 	group, sending := errgroup.WithContext(ctx)
 	group.Go(func() error {
 		defer close(over)
@@ -260,7 +262,8 @@ func (r *burstRig) send(ctx context.Context, next func(n int) (id, tenant string
 		return err
 	}
 	defer conn.Close()
-	reader, products := bufio.NewReader(conn), newID()
+	reader := bufio.NewReader(conn)
+	products := newID()
 	for n := 0; ctx.Err() == nil; n++ {
 		id, tenant, more := next(n)
 		if !more {

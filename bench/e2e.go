@@ -32,7 +32,7 @@ type e2eCommand struct {
 // Validate rejects flag values that can't be measured.
 func (cmd *e2eCommand) Validate() error {
 	if cmd.Connections < 1 || cmd.Messages < cmd.Connections || cmd.Rounds < 1 || cmd.Concurrency < 1 ||
-		cmd.Size != 0 && cmd.Size < minBody {
+		(cmd.Size != 0 && cmd.Size < minBody) {
 		return fmt.Errorf(
 			"give at least 1 connection, 1 message per connection, 1 round, a concurrency of 1 and %d bytes", minBody,
 		)
@@ -94,7 +94,8 @@ func (r *e2eRound) run(subject e2eSubject, name string, kind e2eKind) (result e2
 	if r.err != nil {
 		return result
 	}
-	if result, r.err = r.once(subject, kind); r.err != nil {
+	result, r.err = r.once(subject, kind)
+	if r.err != nil {
 		r.err = fmt.Errorf("%s: %w", name, r.err)
 	}
 	return result

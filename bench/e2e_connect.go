@@ -48,7 +48,9 @@ func (r *e2eRound) measureConnect(bare e2eRun) {
 		return !r.cmd.includes(c.flag)
 	}) {
 		kind := c.kind
-		kind.connected, kind.spool, kind.profile = true, true, r.cmd.ConnectProfile
+		kind.connected = true
+		kind.spool = true
+		kind.profile = r.cmd.ConnectProfile
 		own := r.run(r.this, c.name, kind)
 		r.add(own.figures(c.name)...)
 		r.compareBuilds(c.name, kind, own)

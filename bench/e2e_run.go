@@ -59,7 +59,8 @@ type e2eSubject struct {
 func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2eKind) (run e2eRun, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // ends the sink after an error
-	conn, slots := subject.conn, cmp.Or(kind.slots, cmd.Concurrency)
+	conn := subject.conn
+	slots := cmp.Or(kind.slots, cmd.Concurrency)
 	messages := max(cmd.Messages/max(kind.share, 1), cmd.Connections)
 	if err := emptyTables(ctx, conn); err != nil {
 		return run, err
@@ -140,7 +141,8 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	if err != nil {
 		return run, err
 	}
-	before, atStart := serverCPU(ctx, conn), gateway.cpu()
+	before := serverCPU(ctx, conn)
+	atStart := gateway.cpu()
 	var (
 		sent loadReport
 		got  sinkReport
@@ -164,7 +166,9 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	run.waits = quantilesOf(waits)
 	filled, err := readStorage(ctx, conn)
 	stored := float64(messages + warmUp(messages))
-	run.body, run.disk, run.wal = sent.MeanBody, (filled.disk-empty.disk)/stored, (filled.wal-empty.wal)/stored
+	run.body = sent.MeanBody
+	run.disk = (filled.disk - empty.disk) / stored
+	run.wal = (filled.wal - empty.wal) / stored
 	return run, err
 }
 

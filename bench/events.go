@@ -45,7 +45,9 @@ func (g *eventGenerator) next(id string) ([]byte, error) {
 	var eventType, template string
 	switch n := rand.IntN(100); {
 	case g.oneKey:
-		eventType, template, g.object = "charge.updated", chargeTemplate, "ch_1"
+		eventType = "charge.updated"
+		template = chargeTemplate
+		g.object = "ch_1"
 	case n < 3 && strings.HasPrefix(g.object, "ch_"):
 		eventType, template = "charge.updated", chargeTemplate
 	case n < 45:

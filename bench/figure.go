@@ -39,12 +39,16 @@ func measured(name string, value float64, unit string) figure {
 }
 
 func (f figure) atLeast(bar float64) figure {
-	f.Bar, f.isMinimum, f.OK = &bar, true, f.Value >= bar
+	f.Bar = &bar
+	f.isMinimum = true
+	f.OK = f.Value >= bar
 	return f
 }
 
 func (f figure) atMost(bar float64) figure {
-	f.Bar, f.isMinimum, f.OK = &bar, false, f.Value <= bar
+	f.Bar = &bar
+	f.isMinimum = false
+	f.OK = f.Value <= bar
 	return f
 }
 
@@ -107,7 +111,8 @@ func printFigures(out io.Writer, asJSON bool, machine string, figures []figure) 
 	for _, f := range figures {
 		bar, ok := "", ""
 		if f.Bar != nil {
-			bar, ok = "at most "+number(*f.Bar), "yes"
+			bar = "at most " + number(*f.Bar)
+			ok = "yes"
 			if f.isMinimum {
 				bar = "at least " + number(*f.Bar)
 			}

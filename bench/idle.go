@@ -73,7 +73,8 @@ func (cmd *idleCommand) measure(
 	}
 	pid := gateway.cmd.Process.Pid
 	_, _, gatewayCPU := processStat(pid)
-	postgresCPU, started := serverCPU(ctx, conn), time.Now()
+	postgresCPU := serverCPU(ctx, conn)
+	started := time.Now()
 	trafficSince := countTraffic(proxy)
 	if err := wait(ctx, cmd.Duration); err != nil {
 		return nil, err

@@ -150,7 +150,8 @@ func (cmd *ingestCommand) runOnce(
 		_, _ = gateway.stop()
 		return ingestRun{}, err
 	}
-	before, atStart := serverCPU(ctx, conn), gateway.cpu()
+	before := serverCPU(ctx, conn)
+	atStart := gateway.cpu()
 	var report loadReport
 	loadErr := load.readJSON(&report)
 	gatewayCPU, err := gateway.stop()
@@ -191,13 +192,18 @@ func (s *nullStore) Insert(_ context.Context, _ int64, batch []inbox.Message) ([
 func (cmd *gatewayCommand) Run(ctx context.Context, p *Program) error {
 	cfg := p.Config(cmd.DatabaseURL)
 	settings := &cfg.Settings
-	settings.Roles, settings.Flushers, settings.BatchRows = cmd.Roles, cmd.Flushers, cmd.BatchRows
+	settings.Roles = cmd.Roles
+	settings.Flushers = cmd.Flushers
+	settings.BatchRows = cmd.BatchRows
 	settings.Connections = cmd.Flushers + gateway.MinConnections + 4
-	settings.Listen, settings.AdminListen = "127.0.0.1:0", "127.0.0.1:0"
-	settings.DrainDelay, settings.LogLevel = 0, "warn"
+	settings.Listen = "127.0.0.1:0"
+	settings.AdminListen = "127.0.0.1:0"
+	settings.DrainDelay = 0
+	settings.LogLevel = "warn"
 	cfg.Log = settings.Logger(p.Err)
 	if cmd.Spool != "" {
-		settings.Spool, settings.SecretKeys = cmd.Spool, spoolKey
+		settings.Spool = cmd.Spool
+		settings.SecretKeys = spoolKey
 	}
 	if cmd.Null {
 		cfg.Store = &nullStore{}
@@ -351,7 +357,8 @@ func (cmd *loadCommand) Run(ctx context.Context, p *Program) error {
 		}
 	}
 	at := quantilesOf(latencies)
-	report.P50, report.P99 = at.p50, at.p99
+	report.P50 = at.p50
+	report.P99 = at.p99
 	return json.NewEncoder(p.Out).Encode(report)
 }
 
@@ -450,7 +457,7 @@ func sendRequests(
 					}
 				}
 				refused := on503 == count503 && status == 503
-				if err != nil || status != 200 && !refused {
+				if err != nil || (status != 200 && !refused) {
 					errs[i] = errors.Join(err, fmt.Errorf("request %d got status %d", n, status))
 					return
 				}

@@ -130,7 +130,8 @@ func listsFigures(runs []listsRun) []figure {
 				search = max(search, run.median)
 				continue
 			}
-			page, request = max(page, run.median), max(request, run.slowest)
+			page = max(page, run.median)
+			request = max(request, run.slowest)
 		}
 	}
 	return append([]figure{
@@ -351,7 +352,9 @@ func (cmd *listsCommand) measureList(ctx context.Context, base, path, token stri
 				return nil, err
 			}
 			run.path = next
-			if run.items, run.next = len(list.Items), list.Next != ""; list.Items == nil {
+			run.items = len(list.Items)
+			run.next = list.Next != ""
+			if list.Items == nil {
 				run.items = -1
 			}
 			runs = append(runs, run)

@@ -59,7 +59,8 @@ func quietFigures(runs []listsRun) []figure {
 	slowest, fewest := 0.0, fullPage
 	for _, run := range runs {
 		if slices.Contains(quietPaths, run.name) {
-			slowest, fewest = max(slowest, run.median), min(fewest, run.items)
+			slowest = max(slowest, run.median)
+			fewest = min(fewest, run.items)
 		}
 	}
 	return []figure{

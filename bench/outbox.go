@@ -102,7 +102,8 @@ func (cmd *outboxCommand) write(ctx context.Context, conn *pgx.Conn) ([]figure, 
 	const change = `UPDATE bench_service.account SET balance = balance + 1 WHERE id = $1`
 	var took [5][]float64
 	for n := range len(took) * cmd.Transactions {
-		kind, account := n%len(took), n/len(took)%5000
+		kind := n % len(took)
+		account := n / len(took) % 5000
 		event := outbox.Event{
 			Type: "account.changed", OrderingKey: fmt.Sprint(account), Body: newBody(fmt.Sprint(n), cmd.Size),
 		}

@@ -159,7 +159,8 @@ func shortPlan(plan string) string {
 
 // longestPlans parses PostgreSQL's log (PostgreSQL manual, "Using CSV-Format Log Output": field 14 is the message).
 func longestPlans(text string, requests int) (plans []string, done bool) {
-	plans, longest := make([]string, requests), make([]float64, requests)
+	plans = make([]string, requests)
+	longest := make([]float64, requests)
 	lines := csv.NewReader(strings.NewReader(text))
 	lines.FieldsPerRecord = -1
 	for current := -1; ; {

@@ -131,7 +131,8 @@ func (cmd *queueCommand) time(
 		return 0, err
 	}
 	err = awaitRow(ctx, conn, `SELECT EXISTS (SELECT FROM `+table+`)`)
-	started, first := time.Now(), 0
+	started := time.Now()
+	first := 0
 	if err == nil {
 		err = conn.QueryRow(ctx, `SELECT count(*) FROM `+table).Scan(&first)
 	}

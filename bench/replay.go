@@ -110,12 +110,14 @@ func (cmd *replayCommand) measure(
 		if err != nil {
 			return nil, err
 		}
-		moved, seconds = moved+float64(ended.Moved), seconds+took
+		moved = moved + float64(ended.Moved)
+		seconds = seconds + took
 		alone, beside = append(alone, without...), append(beside, with...)
 		fmt.Fprintf(log, "round %d  p95 %.1f ms alone, %.1f ms with a job of %.0f/s\n", round+1,
 			quantilesOf(without).p95, quantilesOf(with).p95, float64(ended.Moved)/took)
 	}
-	without, with := quantilesOf(alone), quantilesOf(beside)
+	without := quantilesOf(alone)
+	with := quantilesOf(beside)
 	return []figure{
 		measured("replay: live messages without a job, p50", without.p50, "ms"),
 		measured("replay: live messages without a job, p95", without.p95, "ms"),
@@ -253,7 +255,8 @@ func startReplaySink(work time.Duration) (*replaySink, error) {
 	s := &replaySink{arrived: make(map[string]time.Time), more: make(chan struct{})}
 	var err error
 	s.server, s.address, err = startServer(func(_ http.ResponseWriter, r *http.Request) {
-		id, now := r.Header.Get("Inbox-Message-Id"), time.Now()
+		id := r.Header.Get("Inbox-Message-Id")
+		now := time.Now()
 		s.mu.Lock()
 		if _, ok := s.arrived[id]; !ok {
 			s.arrived[id] = now

@@ -224,7 +224,9 @@ func (f *flow) run(ctx context.Context, duration time.Duration, sum *flowStats) 
 	if err != nil {
 		return err
 	}
-	arrived, cpu, started := f.arrived.Load(), serverCPU(ctx, f.conn), time.Now()
+	arrived := f.arrived.Load()
+	cpu := serverCPU(ctx, f.conn)
+	started := time.Now()
 	sending, end := context.WithTimeout(ctx, duration)
 	defer end()
 	var group errgroup.Group
@@ -284,7 +286,7 @@ func postUntilTaken(conn net.Conn, reader *bufio.Reader, request []byte) (err er
 		if _, err = conn.Write(request); err == nil {
 			status, err = readResponse(reader)
 		}
-		if err != nil || status != http.StatusOK && status != http.StatusServiceUnavailable {
+		if err != nil || (status != http.StatusOK && status != http.StatusServiceUnavailable) {
 			return errors.Join(err, fmt.Errorf("a message got status %d", status))
 		}
 	}

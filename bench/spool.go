@@ -187,7 +187,8 @@ func (b *spoolBench) outage(ctx context.Context, gateway *child, address string)
 	}
 
 	// The live traffic lasts three times as long as the database needed for as many messages as are spooled.
-	burst, spooledUntil := b.Messages+warmUp(b.Messages), time.Now()
+	burst := b.Messages + warmUp(b.Messages)
+	spooledUntil := time.Now()
 	liveMessages := max(int(3*float64(b.Messages)/up.Rate*float64(b.Rate)), b.Rate)
 	load, err := b.startLoad(ctx, address, liveMessages, fmt.Sprint("--rate=", b.Rate))
 	if err != nil {
@@ -245,7 +246,8 @@ func awaitStored(ctx context.Context, conn *pgx.Conn, before time.Time, want int
 			return err
 		}
 		if stored > known {
-			known, progress = stored, time.Now()
+			known = stored
+			progress = time.Now()
 		} else if time.Since(progress) > patience {
 			return fmt.Errorf("%d acknowledged messages were not stored within %s", want-stored, patience)
 		}

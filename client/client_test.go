@@ -66,7 +66,7 @@ func TestRead(t *testing.T) {
 			t.Errorf("the source is %+v", source)
 		}
 		refusal, ok := errors.AsType[*client.Error](err)
-		if ok != (test.answer == "problem") || ok && (refusal.Status != 422 || refusal.Type != client.ProblemInvalid) {
+		if ok != (test.answer == "problem") || (ok && (refusal.Status != 422 || refusal.Type != client.ProblemInvalid)) {
 			t.Errorf("%s: the refusal is %+v", test.answer, refusal)
 		}
 	}

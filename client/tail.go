@@ -45,7 +45,7 @@ func (c *Client) Follow(
 			return stop.err
 		}
 		if refusal, ok := errors.AsType[*Error](err); !begun ||
-			ok && refusal.Status < 500 && refusal.Status != http.StatusTooManyRequests {
+			(ok && refusal.Status < 500 && refusal.Status != http.StatusTooManyRequests) {
 			return err
 		}
 		interrupted(err)

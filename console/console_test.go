@@ -58,7 +58,8 @@ func TestFiles(t *testing.T) {
 // TestSize limits what a browser loads for the first page to 100 KB, and what it loads on demand to 20 KB.
 func TestSize(t *testing.T) {
 	t.Parallel()
-	first, onDemand := []string{"main.js", "style.css"}, []string{}
+	first := []string{"main.js", "style.css"}
+	onDemand := []string{}
 	imports := regexp.MustCompile(`(import\()?"\./([\w-]+\.js)"`)
 	for _, match := range imports.FindAllStringSubmatch(get(t, "/console/main.js").Body.String(), -1) {
 		if match[1] == "" {

@@ -84,7 +84,8 @@ var (
 // the rest with promtool.
 func TestAlertsUseExistingMetrics(t *testing.T) {
 	t.Parallel()
-	metrics, code := registered(t), sources(t)
+	metrics := registered(t)
+	code := sources(t)
 	ofTarget := []string{"job", "instance", "pod"} // Prometheus adds them
 	alerts, panels := deployedQueries(t)
 	for _, q := range append(alerts, panels...) {

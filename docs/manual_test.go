@@ -66,7 +66,8 @@ func TestManualPages(t *testing.T) {
 	for i := range there {
 		there[i] = strings.TrimPrefix(there[i], "../")
 	}
-	if slices.Sort(listed); !slices.Equal(listed, there) {
+	slices.Sort(listed)
+	if !slices.Equal(listed, there) {
 		t.Errorf("docs/README.md lists the pages\n%v\nand docs has\n%v", listed, there)
 	}
 	known := map[string][]string{}
@@ -186,7 +187,8 @@ func TestManualExplains(t *testing.T) {
 		"../docs/recipes.md":    `(?:\b(?:Reason|Class) += |s\.fail\(w, [\w.]+, )"(\w+)"`,
 		"../docs/monitoring.md": `\bNoticeType += "([\w.]+)"`,
 	} {
-		text, found := string(readFile(t, page)), regexp.MustCompile(said).FindAllStringSubmatch(code, -1)
+		text := string(readFile(t, page))
+		found := regexp.MustCompile(said).FindAllStringSubmatch(code, -1)
 		if len(found) < 8 {
 			t.Errorf("the code says only %q of what %s explains", found, page)
 		}

@@ -84,7 +84,8 @@ func registered(t *testing.T) map[string]registeredMetric {
 // TestMetricsPage: docs/metrics.md has the metrics as they are registered. `go generate ./docs` rewrites it.
 func TestMetricsPage(t *testing.T) {
 	t.Parallel()
-	metrics, rows := registered(t), ""
+	metrics := registered(t)
+	rows := ""
 	cell := strings.NewReplacer("|", `\|`, "<", "&lt;")
 	for _, name := range slices.Sorted(maps.Keys(metrics)) {
 		if m := metrics[name]; strings.HasPrefix(name, "inboxd_") {

@@ -83,7 +83,8 @@ func deliverUnrouted(source string) inbox.FindingAction {
 
 // verifyAgain verifies a source's quarantined requests again. If held is true, it selects only queue messages.
 func verifyAgain(source string, held bool) inbox.FindingAction {
-	filter, flags := object{"source": source}, "--source "+source
+	filter := object{"source": source}
+	flags := "--source " + source
 	if held {
 		filter["held"], flags = true, "--held "+flags
 	}

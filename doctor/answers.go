@@ -106,7 +106,7 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 // of these requests weren't verified, so this is only a note.
 func (v *verdict) unkept(s *inbox.Source, answers *tally.Answers) {
 	for _, t := range answers.Unkept {
-		reported := v.Cause == health.NotTaken && v.Refused.Reason == t.Reason || v.Unstored.Reason == t.Reason
+		reported := (v.Cause == health.NotTaken && v.Refused.Reason == t.Reason) || v.Unstored.Reason == t.Reason
 		if t.Total == 0 || reported {
 			continue
 		}

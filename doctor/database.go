@@ -27,7 +27,8 @@ const (
 )
 
 func (e *examination) clock(at, before, after time.Time) {
-	off, way := before.Sub(at), "behind"
+	off := before.Sub(at)
+	way := "behind"
 	if ahead := at.Sub(after); ahead > off {
 		off, way = ahead, "ahead of"
 	}

@@ -131,7 +131,8 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 	}
 	judge := Judge{Sources: sources, Handlers: handlers, Vitals: vitals}
 	if e.instance != nil {
-		judge.RefusedRatio, judge.Secrets = e.instance.RefusedRatio, e.instance.Secrets
+		judge.RefusedRatio = e.instance.RefusedRatio
+		judge.Secrets = e.instance.Secrets
 	}
 	if vitals.Counts.HeldBy != "" {
 		e.heldCopy(vitals.Counts.HeldBy, judge.Assess(within))

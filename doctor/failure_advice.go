@@ -36,7 +36,8 @@ func (v *verdict) askedWait(m *handlerVitals) string {
 
 // adviseOnFailure adds the advice for a failure, and reports whether there is any.
 func (f finding) adviseOnFailure(h *inbox.Handler, failure string) bool {
-	switch failure = strings.TrimPrefix(failure, tooOld); {
+	failure = strings.TrimPrefix(failure, tooOld)
+	switch {
 	case strings.HasPrefix(failure, tooManyRequests):
 		if h.RateLimit > 0 {
 			f.Effect += fmt.Sprintf(" Its --rate-limit is %g per second. If it keeps answering 429, lower that.", h.RateLimit)

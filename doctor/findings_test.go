@@ -61,7 +61,8 @@ func findingTable(t *testing.T) map[string]findingRow {
 
 func TestTableHasEachFinding(t *testing.T) {
 	t.Parallel()
-	table, inCode := findingTable(t), map[string]bool{inbox.FindingUnrouted: true}
+	table := findingTable(t)
+	inCode := map[string]bool{inbox.FindingUnrouted: true}
 	for _, m := range slices.Concat(
 		matches(t, `\.(?:report|advise)\((?:severity(\w*)|v\.severity\(\)),\s"(\w+)"`, "*.go"),
 		matches(t, `()(?:kind :?=|(?:away|stalled|behind|unmeasured):) "(\w+)"`, "*.go"),
@@ -69,8 +70,9 @@ func TestTableHasEachFinding(t *testing.T) {
 			"../internal/health/installation.go", "../internal/health/troubles.go"),
 		matches(t, `inbox\.Severity(\w+), Kind: "(\w+)"`, "../gateway/*.go", "../api/*.go"),
 	) {
-		severity, kind := strings.ToLower(m[1]), m[2]
-		if row, ok := table[kind]; !ok || severity != "" && !slices.Contains(row.doctor, severity) {
+		severity := strings.ToLower(m[1])
+		kind := m[2]
+		if row, ok := table[kind]; !ok || (severity != "" && !slices.Contains(row.doctor, severity)) {
 			t.Errorf("the table in docs/health.md lacks the finding %s %s", kind, severity)
 		}
 		inCode[kind] = true
@@ -87,7 +89,8 @@ func TestAlertsFollowTheTable(t *testing.T) {
 	// These were released with another severity in Prometheus than as incidents. Never add one.
 	released := words(`breaker_open expression_failed gap_missing gap_refused handler_behind handler_paused outbox_behind
 		queue_behind source_silent source_unconfirmed unrouted_unmeasured`)
-	table, severities := findingTable(t), map[string]string{}
+	table := findingTable(t)
+	severities := map[string]string{}
 	var lasting []string
 	for _, m := range matches(t, `(?s)- alert: (\w+)(.*?)labels: \{severity: (\w+)`, "../deploy/prometheus/alerts.yml") {
 		severities[m[1]] = m[3]
@@ -131,14 +134,16 @@ func TestIncidentsFollowTheTable(t *testing.T) {
 	}
 	extents := strings.NewReplacer(string(health.MostFail), "", string(health.NoneGetsThrough), "")
 	for seed := range uint64(10_000) {
-		j, e := randomJudge(rand.New(rand.NewPCG(seed, 0))), &examination{}
+		j := randomJudge(rand.New(rand.NewPCG(seed, 0)))
+		e := &examination{}
 		e.instances(j.Vitals, j.Sources, j.Handlers)
 		all := j.Vitals.Counts.Instances
 		for _, p := range append(health.Installation(all, now), health.MissingRoles(all, j.Sources, j.Handlers, now)...) {
 			see(p.Trouble)
 		}
 		for _, a := range j.Assess(nil) {
-			if e.found = append(e.found, a.Findings...); len(strings.Fields(extents.Replace(a.Trouble.Kinds))) == 1 {
+			e.found = append(e.found, a.Findings...)
+			if len(strings.Fields(extents.Replace(a.Trouble.Kinds))) == 1 {
 				see(a.Trouble)
 			}
 		}
@@ -149,7 +154,8 @@ func TestIncidentsFollowTheTable(t *testing.T) {
 		}
 	}
 	for kind, row := range table {
-		if slices.Sort(seen[kind]); !slices.Equal(seen[kind], row.incident) {
+		slices.Sort(seen[kind])
+		if !slices.Equal(seen[kind], row.incident) {
 			t.Errorf("the incidents of %s are %v, but the table says %v", kind, seen[kind], row.incident)
 		}
 	}

@@ -22,7 +22,8 @@ func formatCount(c inbox.Count, one, many string) string {
 // sentence makes text end with exactly one period, unless it ends with a question mark. The text may end with an
 // external error message, with or without its own period.
 func sentence(text string) string {
-	if text = strings.TrimRight(text, ". "); !strings.HasSuffix(text, "?") {
+	text = strings.TrimRight(text, ". ")
+	if !strings.HasSuffix(text, "?") {
 		text += "."
 	}
 	return text
@@ -33,7 +34,8 @@ func rounded(d time.Duration) time.Duration { return d.Round(time.Second) }
 func formatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 func formatBytes(bytes int64) string {
-	n, units := float64(bytes), []string{"B", "kB", "MB", "GB", "TB"}
+	n := float64(bytes)
+	units := []string{"B", "kB", "MB", "GB", "TB"}
 	for n >= 1000 && len(units) > 1 {
 		n, units = n/1000, units[1:]
 	}

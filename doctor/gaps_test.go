@@ -23,27 +23,48 @@ func TestGapFindings(t *testing.T) {
 		{"other types", func(_ *inbox.Source, g *state) { g.OtherTypes = []string{"a"} }, "", ""},
 		{"missing", func(_ *inbox.Source, g *state) { g.Missing.N = 2 }, "gap_missing", "2 events"},
 		{
-			"wrong secret", func(_ *inbox.Source, g *state) { g.Refused.N, g.RefusedFor = 1, "signature_mismatch" },
+			"wrong secret", func(_ *inbox.Source, g *state) {
+				g.Refused.N = 1
+				g.RefusedFor = "signature_mismatch"
+			},
 			"gap_refused", "almost certainly has a wrong secret",
 		},
 		{
-			"refused for another reason", func(_ *inbox.Source, g *state) { g.Refused.N, g.RefusedFor = 1, "timestamp_too_old" },
+			"refused for another reason", func(_ *inbox.Source, g *state) {
+				g.Refused.N = 1
+				g.RefusedFor = "timestamp_too_old"
+			},
 			"gap_refused", "(timestamp_too_old).",
 		},
-		{"one failure", func(_ *inbox.Source, g *state) { g.Failures, g.Error = 1, "down" }, "", ""},
-		{"failing", func(_ *inbox.Source, g *state) { g.Failing, g.Error = true, "expired" }, "gap_check_failing", "expired"},
+		{"one failure", func(_ *inbox.Source, g *state) {
+			g.Failures = 1
+			g.Error = "down"
+		}, "", ""},
+		{"failing", func(_ *inbox.Source, g *state) {
+			g.Failing = true
+			g.Error = "expired"
+		}, "gap_check_failing", "expired"},
 		{
 			"no leader", func(_ *inbox.Source, g *state) { g.ProgressedAt = now.Add(-4 * time.Hour) },
 			"gap_check_overdue", "4h",
 		},
-		{"new key", func(s *inbox.Source, g *state) { g.ProgressedAt, s.UpdatedAt = time.Time{}, now }, "", ""},
+		{"new key", func(s *inbox.Source, g *state) {
+			g.ProgressedAt = time.Time{}
+			s.UpdatedAt = now
+		}, "", ""},
 		{"skipped", func(_ *inbox.Source, g *state) { g.Skip(now, now, "too old") }, "gap_unchecked", "too old"},
 		{
-			"no webhook", func(_ *inbox.Source, g *state) { g.HasTypes, g.OtherTypes = false, []string{"a"} },
+			"no webhook", func(_ *inbox.Source, g *state) {
+				g.HasTypes = false
+				g.OtherTypes = []string{"a"}
+			},
 			"gap_no_types", `such as "a"`,
 		},
 		{
-			"store without a key", func(s *inbox.Source, _ *state) { s.APIKey, s.OnGap = "", inbox.OnGapStore },
+			"store without a key", func(s *inbox.Source, _ *state) {
+				s.APIKey = ""
+				s.OnGap = inbox.OnGapStore
+			},
 			"gap_check_off", "no API key",
 		},
 	} {
@@ -57,7 +78,7 @@ func TestGapFindings(t *testing.T) {
 		got := judge.Assess(nil)[0]
 		has := func(f inbox.Finding) bool { return f.Kind == c.kind && strings.Contains(f.Problem, c.text) }
 		degraded := c.kind != "" && c.kind != "gap_check_off"
-		if len(got.Findings) != min(len(c.kind), 1) || c.kind != "" && !slices.ContainsFunc(got.Findings, has) ||
+		if len(got.Findings) != min(len(c.kind), 1) || (c.kind != "" && !slices.ContainsFunc(got.Findings, has)) ||
 			degraded != (got.State == inbox.HealthDegraded) {
 			t.Errorf("%s: %s with %+v, want the finding %q with %q", c.name, got.State, got.Findings, c.kind, c.text)
 		}
@@ -76,7 +97,8 @@ func (keylessSheet) RefusalAdvice(*inbox.Source, string) (advice string, command
 func TestRefusedGapWithoutASecret(t *testing.T) {
 	t.Parallel()
 	g := &inbox.GapState{HasTypes: true, GapRecord: inbox.GapRecord{ProgressedAt: now}}
-	g.Refused.N, g.RefusedFor = 1, "signature_mismatch"
+	g.Refused.N = 1
+	g.RefusedFor = "signature_mismatch"
 	judge := Judge{
 		Sources:  []*inbox.Source{{ID: 1, Name: "shop", Enabled: true, APIKey: "key"}},
 		Handlers: []*inbox.Handler{{ID: 1, Sources: []string{"*"}}}, Secrets: keylessSheet{},

@@ -59,10 +59,15 @@ func (index handlerIndex) of(h *inbox.Handler) (m handlerVitals) {
 		m = *busy
 	}
 	counts := &index.vitals.Counts
-	m.Activity, m.blocked = index.vitals.Activity[h.ID], index.blocked[h.Name]
-	m.OldestWaiting, m.Skipped, m.Progress = counts.OldestWaiting[h.ID], counts.Skipped[h.ID], counts.Progress[h.ID]
-	m.Types, m.OrderBreaks = counts.Types[h.ID], counts.OrderBreaks[h.ID]
-	m.errors, m.rises = counts.Errors[h.ID], counts.Rises[h.ID]
+	m.Activity = index.vitals.Activity[h.ID]
+	m.blocked = index.blocked[h.Name]
+	m.OldestWaiting = counts.OldestWaiting[h.ID]
+	m.Skipped = counts.Skipped[h.ID]
+	m.Progress = counts.Progress[h.ID]
+	m.Types = counts.Types[h.ID]
+	m.OrderBreaks = counts.OrderBreaks[h.ID]
+	m.errors = counts.Errors[h.ID]
+	m.rises = counts.Rises[h.ID]
 	if limit := counts.Limits[h.ID]; h.PassRejected && limit.Fewest < h.Concurrency { // a report may predate a change
 		m.limit = limit
 	}

@@ -66,7 +66,8 @@ func alertBehind(f finding, h *inbox.Handler, unanswered time.Duration) {
 
 // raiseLimit suggests a higher rate limit, or more slots if the handler has no such limit.
 func raiseLimit(f finding, h *inbox.Handler) {
-	change, doubled := "inboxd handlers change "+h.Name, min(2*h.Concurrency, maxSlots)
+	change := "inboxd handlers change " + h.Name
+	doubled := min(2*h.Concurrency, maxSlots)
 	f.Effect += " If the handler can take more load, raise its limit."
 	switch {
 	case h.RateLimit > 0:

@@ -31,8 +31,10 @@ type Judge struct {
 func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 	// The leader assesses thousands of idle handlers every few seconds, so they share the memory for their measurements.
 	all := make([]inbox.Assessment, 0, len(j.Sources)+len(j.Handlers))
-	v, measured := new(verdict), new(handlerVitals)
-	sources, handlers := sourceVitalsOf(j.Vitals), handlerVitalsOf(j.Vitals)
+	v := new(verdict)
+	measured := new(handlerVitals)
+	sources := sourceVitalsOf(j.Vitals)
+	handlers := handlerVitalsOf(j.Vitals)
 	conflicts := kafkagroup.Conflicts(j.Sources)
 	for _, s := range j.Sources {
 		if within.Source(s.ID) {
@@ -109,16 +111,19 @@ func (v *verdict) summarized() tally.Trouble {
 	var texts []string
 	causes := v.sortedCauses()
 	for _, f := range causes {
-		texts, t.Kinds = append(texts, f.Problem, f.Effect), t.Kinds+" "+f.Kind
+		texts = append(texts, f.Problem, f.Effect)
+		t.Kinds = t.Kinds + " " + f.Kind
 	}
 	if v.Extent != "" {
 		t.Kinds += " " + string(v.Extent)
 	}
 	if len(causes) == 0 {
-		t.Kind, t.Summary = "health_unknown", "The health of "+v.name+" is "+string(v.State)+"."
+		t.Kind = "health_unknown"
+		t.Summary = "The health of " + v.name + " is " + string(v.State) + "."
 		return t
 	}
-	t.Kind, t.Summary = causes[0].Kind, strings.Join(texts, " ")
+	t.Kind = causes[0].Kind
+	t.Summary = strings.Join(texts, " ")
 	return t
 }
 
@@ -143,7 +148,8 @@ func (v *verdict) report(severity inbox.Severity, kind, problem, effect string) 
 func (v *verdict) advise(severity inbox.Severity, kind, problem, effect string) finding {
 	f := inbox.Finding{Severity: severity, Kind: kind, Problem: sentence(problem), Effect: effect, Handler: v.name}
 	if v.subject.SourceID != 0 {
-		f.Source, f.Handler = v.name, ""
+		f.Source = v.name
+		f.Handler = ""
 	}
 	v.findings = append(v.findings, f)
 	return finding{&v.findings[len(v.findings)-1]}

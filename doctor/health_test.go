@@ -29,9 +29,12 @@ func summary(a inbox.Assessment) string {
 func TestHandlerHealth(t *testing.T) {
 	t.Parallel()
 	type backlog = map[inbox.Status]inbox.Count
-	failed, pending := backlog{inbox.Failed: {N: 31}}, backlog{inbox.Pending: {N: 1}}
-	pull, nightly := inbox.Handler{Pull: true}, inbox.Handler{Pull: true, PullEvery: 24 * time.Hour}
-	most, extended := tally.Progress{Through: 1, Missed: 31, Stuck: 31}, tally.Progress{LongestLease: 200 * time.Second}
+	failed := backlog{inbox.Failed: {N: 31}}
+	pending := backlog{inbox.Pending: {N: 1}}
+	pull := inbox.Handler{Pull: true}
+	nightly := inbox.Handler{Pull: true, PullEvery: 24 * time.Hour}
+	most := tally.Progress{Through: 1, Missed: 31, Stuck: 31}
+	extended := tally.Progress{LongestLease: 200 * time.Second}
 	polled := func(seconds int) inbox.Activity { return inbox.Activity{PolledAt: ago(seconds)} }
 	results := func(recent string, done, failed int) inbox.Activity {
 		return inbox.Activity{At: ago(min(done, failed)), DoneAt: ago(done), FailedAt: ago(failed), Recent: recent}
@@ -167,7 +170,8 @@ func TestHandlerHealth(t *testing.T) {
 		{name: "paused", want: "paused", handler: inbox.Handler{Paused: true}, backlog: failed, due: 999},
 	} {
 		test.handler.ID = 1
-		stats, record := inbox.HandlerStats{HandlerID: 1, Backlog: test.backlog}, inbox.HealthRecord{State: test.before}
+		stats := inbox.HandlerStats{HandlerID: 1, Backlog: test.backlog}
+		record := inbox.HealthRecord{State: test.before}
 		if test.due > 0 {
 			stats.OldestDue = ago(test.due)
 		}
@@ -240,7 +244,8 @@ func TestExtentOfAFailure(t *testing.T) {
 		{"only the rejected type has arrived lately", "handler_failing most_fail", named, 100, true},
 		{"a type that worked fails too", "handler_failing none_gets_through", "No message has got through since", 100, false},
 	} {
-		backlog, rejected := map[inbox.Status]inbox.Count{inbox.Failed: {N: 70}}, []string{"charge.updated"}
+		backlog := map[inbox.Status]inbox.Count{inbox.Failed: {N: 70}}
+		rejected := []string{"charge.updated"}
 		judge := Judge{Handlers: []*inbox.Handler{{ID: 1, Name: "app"}}, Vitals: &inbox.Vitals{
 			Stats:    inbox.Stats{At: now, Handlers: []inbox.HandlerStats{{HandlerID: 1, Backlog: backlog}}},
 			Activity: map[int64]inbox.Activity{1: {DoneAt: ago(test.doneAgo), FailedAt: ago(1), Recent: "-+--"}},
@@ -309,8 +314,10 @@ func TestQueueHealth(t *testing.T) {
 		source := &inbox.Source{ID: 1, Name: "erp", Enabled: true, Queue: "nats://broker/?stream=in"}
 		var last inbox.Assessment
 		for second := 0; second <= 120; second += 10 {
-			queue, traffic := test.count(second), inbox.SourceStats{Source: "erp"}
-			if queue.Source = "erp"; test.stores {
+			queue := test.count(second)
+			traffic := inbox.SourceStats{Source: "erp"}
+			queue.Source = "erp"
+			if test.stores {
 				traffic.LastAccepted = at(second)
 			}
 			record := inbox.HealthRecord{State: last.State, Since: last.Since, Wait: last.Wait}

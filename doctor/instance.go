@@ -31,7 +31,8 @@ var instanceAdvice = map[string]string{
 func (e *examination) instances(v *inbox.Vitals, sources []*inbox.Source, handlers []*inbox.Handler) {
 	all := v.Counts.Instances
 	for _, p := range append(health.MissingRoles(all, sources, handlers, v.At), health.Installation(all, v.At)...) {
-		severity, effect := severityWarning, cmp.Or(instanceAdvice[p.Kind], "Read that instance's log.")
+		severity := severityWarning
+		effect := cmp.Or(instanceAdvice[p.Kind], "Read that instance's log.")
 		switch {
 		case p.Over:
 			severity, effect = severityNote, "It works again."
@@ -96,8 +97,8 @@ func (e *examination) unregisteredPaths(ctx context.Context, store Store, source
 			continue
 		}
 		meant := inbox.MeantSource(p.Path, sources)
-		if p.Reason == tally.FurtherPath && meant != nil && meant.KeepPath || p.Reason == inbox.UnknownSource &&
-			slices.ContainsFunc(sources, func(s *inbox.Source) bool { return p.Path == inbox.SourcePath(s.Name) }) {
+		if (p.Reason == tally.FurtherPath && meant != nil && meant.KeepPath) || (p.Reason == inbox.UnknownSource &&
+			slices.ContainsFunc(sources, func(s *inbox.Source) bool { return p.Path == inbox.SourcePath(s.Name) })) {
 			continue // the source has been changed or registered since then
 		}
 		reported++

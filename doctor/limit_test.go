@@ -12,7 +12,8 @@ import (
 
 // assessLimited assesses a working handler whose oldest delivery has been due for some seconds.
 func assessLimited(h inbox.Handler, limit tally.Limit, due int) inbox.Assessment {
-	h.ID, h.Name = 1, "app"
+	h.ID = 1
+	h.Name = "app"
 	stats := inbox.HandlerStats{HandlerID: 1, Backlog: map[inbox.Status]inbox.Count{inbox.Pending: {N: 9}}}
 	stats.OldestDue = ago(due)
 	judge := Judge{Handlers: []*inbox.Handler{&h}, Vitals: &inbox.Vitals{

@@ -18,7 +18,8 @@ import (
 // doubtfulTypes reports the types of a handler that probably match nothing. One that may be a real type gets a note.
 func (v *verdict) doubtfulTypes(h *inbox.Handler) {
 	for _, text := range h.MessageTypes {
-		problem, severity := messagetype.Problem(text), severityNote
+		problem := messagetype.Problem(text)
+		severity := severityNote
 		if problem == "" {
 			continue
 		}

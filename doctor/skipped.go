@@ -85,7 +85,8 @@ func (v *verdict) keptWhileDisabled(s *inbox.Source, answers *tally.Answers) {
 // deliverQuarantined is verifyAgain for the requests that are accepted only if their reason is named.
 func deliverQuarantined(source, reason string) inbox.FindingAction {
 	deliver := verifyAgain(source, false)
-	deliver.Label, deliver.Command = "Deliver them", deliver.Command+" --refused-for "+reason
+	deliver.Label = "Deliver them"
+	deliver.Command = deliver.Command + " --refused-for " + reason
 	deliver.Body["filter"] = object{"source": source, "refused_for": reason}
 	return deliver
 }

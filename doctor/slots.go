@@ -22,7 +22,8 @@ func (f finding) adviseOnSlots(h *inbox.Handler, rises []tally.Rise) {
 		return
 	}
 	bySlots := func(a, b tally.Rise) int { return cmp.Compare(a.Slots, b.Slots) }
-	fewest, most := slices.MinFunc(rises, bySlots).Slots, slices.MaxFunc(rises, bySlots).Slots
+	fewest := slices.MinFunc(rises, bySlots).Slots
+	most := slices.MaxFunc(rises, bySlots).Slots
 	slots := fmt.Sprint(fewest)
 	if most > fewest {
 		slots += fmt.Sprint(" to ", most)

@@ -12,7 +12,8 @@ import (
 func TestAdviceOnRisingSlots(t *testing.T) {
 	t.Parallel()
 	const raise = "inboxd handlers change app --max-concurrency 128"
-	full, unused := tally.Rise{Slots: 64}, tally.Rise{Slots: 10, Obstacle: tally.SlotsUnused}
+	full := tally.Rise{Slots: 64}
+	unused := tally.Rise{Slots: 10, Obstacle: tally.SlotsUnused}
 	for name, test := range map[string]struct {
 		rises           []tally.Rise
 		effect, command string

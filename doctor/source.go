@@ -72,7 +72,8 @@ func (m *sourceVitals) refused() inbox.ParkingPlace {
 
 // source decides on a source, and explains the verdict.
 func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
-	facts, gaps := j.sourceFacts(s, m), j.Vitals.Gaps[s.ID]
+	facts := j.sourceFacts(s, m)
+	gaps := j.Vitals.Gaps[s.ID]
 	v.Verdict = health.Source(s, &facts, v.now, v.before)
 	v.unstored(s)
 	j.sourceCause(v, s, m, &facts.Backlog)
@@ -102,7 +103,8 @@ func (j *Judge) sourceFacts(s *inbox.Source, m *sourceVitals) health.SourceFacts
 			unrouted += u.Count.N
 		}
 	}
-	if facts.Leftovers += unrouted; unrouted > 0 {
+	facts.Leftovers += unrouted
+	if unrouted > 0 {
 		for _, h := range j.Handlers { // a message is unrouted if its only handler's expression has failed on it
 			if h.SubscribesTo(s.Name) {
 				facts.Explained = min(facts.Explained+j.Vitals.Counts.Skipped[h.ID].Total, unrouted)
@@ -114,7 +116,8 @@ func (j *Judge) sourceFacts(s *inbox.Source, m *sourceVitals) health.SourceFacts
 	}
 	missing, blind := gapFacts(s, j.Vitals.Gaps[s.ID], j.Vitals.At)
 	facts.Leftovers += missing + m.queue.Skipped + m.outbox.Parked.N + j.Vitals.Counts.Acceptable[s.ID]
-	facts.Blind, facts.Uncounted = blind, j.Vitals.UnroutedError != ""
+	facts.Blind = blind
+	facts.Uncounted = j.Vitals.UnroutedError != ""
 	if q := &m.queue; s.Kind() == inbox.SourceQueue {
 		facts.Backlog = health.Backlog{Problem: q.Problem, Waiting: inbox.Count{N: q.Lag}, Oldest: q.Oldest, CountedAt: q.At}
 	} else {

@@ -44,7 +44,7 @@ func (f finding) askAboutAnswers(h *inbox.Handler, m *handlerVitals, quoted stri
 	if quoted != "" {
 		sample = append(slices.Clip(sample), quoted)
 	}
-	if quoted != "" && !wrongBody.MatchString(quoted) || !slices.ContainsFunc(sample, isUnclear) {
+	if (quoted != "" && !wrongBody.MatchString(quoted)) || !slices.ContainsFunc(sample, isUnclear) {
 		return false
 	}
 	failures := "--handler " + h.Name + " --last-response-status 200"

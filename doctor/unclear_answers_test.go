@@ -62,7 +62,9 @@ func TestStatedFailureKeepsTheCheck(t *testing.T) {
 
 func TestUnclearAnswerBesideOthers(t *testing.T) {
 	t.Parallel()
-	ok, fail, other := answeredWith("the text ok"), answeredWith("the text fail"), answeredWith("6 bytes of other text")
+	ok := answeredWith("the text ok")
+	fail := answeredWith("the text fail")
+	other := answeredWith("6 bytes of other text")
 	for name, c := range map[string]struct {
 		quoted     string
 		errors     tally.Errors

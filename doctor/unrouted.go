@@ -60,7 +60,8 @@ func (v *verdict) unroutedStill(s *inbox.Source, types []inbox.UnroutedType, han
 	f := v.report(severityWarning, inbox.FindingUnrouted, unroutedProblem(s, types), "")
 	filtering := filteringHandlers(s, handlers, types...)
 	unsubscribed := func(u inbox.UnroutedType) bool { return len(filteringHandlers(s, filtering, u)) == 0 }
-	name, command := v.nameFiltering(filtering), createHandler(s.Name)
+	name := v.nameFiltering(filtering)
+	command := createHandler(s.Name)
 	switch {
 	case len(filtering) == 0:
 		f.Effect = "No handler subscribes to these messages. " +

@@ -50,7 +50,8 @@ func (c *comparisons) CallCost(function, overload string, args []ref.Val, result
 	case operators.In:
 		if list, ok := args[1].(traits.Lister); ok {
 			for i := range sizeOf(list) {
-				if problem = differentKinds(args[0], list.Get(types.Int(i))); problem == "" {
+				problem = differentKinds(args[0], list.Get(types.Int(i)))
+				if problem == "" {
 					break
 				}
 			}
@@ -73,7 +74,8 @@ var kindNames = map[ref.Type]string{
 }
 
 func differentKinds(a, b ref.Val) string {
-	left, right := kindNames[a.Type()], kindNames[b.Type()]
+	left := kindNames[a.Type()]
+	right := kindNames[b.Type()]
 	if left == right || left == "" || right == "" {
 		return ""
 	}
@@ -88,13 +90,14 @@ func comparedAsText(a, b ref.Val, ordered bool) string {
 	if a.Type() != types.StringType || b.Type() != types.StringType {
 		return ""
 	}
-	left, right := str(a), str(b)
+	left := str(a)
+	right := str(b)
 	if decimalText.MatchString(left) && decimalText.MatchString(right) &&
-		(ordered || left != right && withoutTrailingZeros(left) == withoutTrailingZeros(right)) {
+		(ordered || (left != right && withoutTrailingZeros(left) == withoutTrailingZeros(right))) {
 		return "two numbers as text, character by character. Convert both sides with double() or toMinor()."
 	}
 	if from, ok := parseTime(left); ok {
-		if to, ok := parseTime(right); ok && (ordered || left != right && from.Equal(to)) {
+		if to, ok := parseTime(right); ok && (ordered || (left != right && from.Equal(to))) {
 			return "two times as text, which ignores their zones. Convert both sides with timestamp()."
 		}
 	}

@@ -165,7 +165,8 @@ func TestSourceDelaysNoOtherSource(t *testing.T) {
 		synctest.Wait()
 		answered := make(chan inbox.Answer, 1)
 		go func() { answered <- e.Evaluate(large, &inbox.Source{ID: 2}, []string{`size(body) == 1`})[0] }()
-		if synctest.Wait(); len(answered) == 0 {
+		synctest.Wait()
+		if len(answered) == 0 {
 			t.Fatal("the other source's message waits")
 		}
 		if answer := <-answered; !answer.Yes {

@@ -106,7 +106,8 @@ func (m *message) readHeaders() any {
 		return fail("the message's source no longer exists, so its secret headers can't be identified")
 	}
 	signature := m.signature(m.source)
-	values, size := map[string]string{"content-type": m.ContentType}, 0
+	values := map[string]string{"content-type": m.ContentType}
+	size := 0
 	repeated := map[string][]string{} // appending to a string for each repetition would take quadratic time
 	for name, value := range m.Headers.All() {
 		if inbox.IsSecretHeader(name) || strings.EqualFold(name, signature) {

@@ -80,7 +80,8 @@ const (
 
 // run calls evaluate with a new budget of work. It returns evaluate's error, or the reason why it was stopped.
 func (m *meter) run(evaluate func() error) (err error) {
-	m.work, m.stopped = 0, nil
+	m.work = 0
+	m.stopped = nil
 	defer func() {
 		if m.stopped != nil {
 			_ = recover() // CEL may have recovered already
@@ -98,7 +99,8 @@ func (m *meter) stop(reason error) {
 
 // charge stops the evaluation if the work exceeds its budget.
 func (m *meter) charge(work int) {
-	if m.work += int64(work); m.work > workPerStep*m.language.maxSteps+workPerByte*int64(m.bodySize) {
+	m.work += int64(work)
+	if m.work > workPerStep*m.language.maxSteps+workPerByte*int64(m.bodySize) {
 		m.stop(errWork)
 	}
 }
@@ -112,7 +114,8 @@ func (m *meter) reserve(size int) {
 	}
 	m.charge(size)
 	if m.kept == nil || m.memory+size > limit {
-		m.kept, m.memory = make(map[document.JSON]*kept), 0
+		m.kept = make(map[document.JSON]*kept)
+		m.memory = 0
 	}
 	m.memory += size
 }
@@ -130,8 +133,8 @@ func (m *meter) parseFloat(text string) (float64, error) {
 		digits, exponent = text[:i], text[i+1:]
 	}
 	size := math.Abs(double)
-	outOfRange := math.IsInf(double, 0) || size < smallestNormal && len(exponent) > len("-99")
-	if outOfRange || len(digits) >= longText && (size < 1e-30 || size > 1e30) {
+	outOfRange := math.IsInf(double, 0) || (size < smallestNormal && len(exponent) > len("-99"))
+	if outOfRange || (len(digits) >= longText && (size < 1e-30 || size > 1e30)) {
 		m.charge(slowFloatWork)
 	}
 	return double, err

@@ -45,6 +45,7 @@ func splitLong(text, separator string) (parts []string) {
 		if i < 0 {
 			return append(parts, text)
 		}
-		parts, text = append(parts, text[:i]), text[i+len(separator):]
+		parts = append(parts, text[:i])
+		text = text[i+len(separator):]
 	}
 }

@@ -19,7 +19,8 @@ func TestLongSubstrings(t *testing.T) {
 	}
 	transformer := newTransformer(t)
 	for range 500 {
-		whole, part := text(random.IntN(40)), text(1+random.IntN(4))
+		whole := text(random.IntN(40))
+		part := text(1 + random.IntN(4))
 		body, _ := json.Marshal([]string{whole, part})
 		want, _ := json.Marshal([]any{
 			strings.Contains(whole, part), strings.Split(whole, part), strings.ReplaceAll(whole, part, "-"),

@@ -29,7 +29,8 @@ const (
 )
 
 func guardFunctions() []cel.EnvOption {
-	same, dyn := cel.SingletonUnaryBinding(func(v ref.Val) ref.Val { return v }), cel.DynType
+	same := cel.SingletonUnaryBinding(func(v ref.Val) ref.Val { return v })
+	dyn := cel.DynType
 	return []cel.EnvOption{
 		cel.Function(guardRead, cel.Overload("guard_read", []*cel.Type{dyn}, dyn), same),
 		cel.Function(guardSearch, cel.Overload("guard_search", []*cel.Type{dyn}, dyn), same),
@@ -60,7 +61,8 @@ func loopRange(v ref.Val) ref.Val {
 
 // addGuards inserts the guards into a parsed transform.
 func addGuards(tree *ast.AST) {
-	factory, id := ast.NewExprFactory(), ast.MaxID(tree)
+	factory := ast.NewExprFactory()
+	id := ast.MaxID(tree)
 	guard := func(name string, e ast.Expr, more ...ast.Expr) ast.Expr {
 		if e.Kind() == ast.LiteralKind && name != guardLoop {
 			return e
@@ -75,7 +77,8 @@ func addGuards(tree *ast.AST) {
 	ast.PostOrderVisit(tree.Expr(), ast.NewExprVisitor(func(e ast.Expr) {
 		switch e.Kind() {
 		case ast.CallKind:
-			name, args := e.AsCall().FunctionName(), e.AsCall().Args()
+			name := e.AsCall().FunctionName()
+			args := e.AsCall().Args()
 			switch {
 			case (name == operators.Equals || name == operators.NotEquals) && !slices.ContainsFunc(args, isLiteral):
 				e.SetKindCase(factory.NewCall(e.ID(), name, guard(guardRead, args[0]), guard(guardRead, args[1])))
@@ -179,7 +182,8 @@ func readCost(v ref.Val, limit uint64) uint64 {
 	}
 	switch v := v.(type) {
 	case *types.Optional:
-		if cost++; v.HasValue() {
+		cost++
+		if v.HasValue() {
 			read(v.GetValue())
 		}
 	case traits.Lister:

@@ -161,7 +161,9 @@ func changeCase(from, to byte) func(...ref.Val) ref.Val {
 func trim(args ...ref.Val) ref.Val { return types.String(strings.TrimSpace(str(args[0]))) }
 
 func replace(args ...ref.Val) ref.Val {
-	text, old, with := str(args[0]), str(args[1]), str(args[2])
+	text := str(args[0])
+	old := str(args[1])
+	with := str(args[2])
 	fits := func(count int) bool { return int64(len(text))+int64(count)*int64(len(with)-len(old)) <= maxOutput }
 	if len(old) > maxShortPart {
 		if parts := splitLong(text, old); fits(len(parts) - 1) {
@@ -176,7 +178,8 @@ func replace(args ...ref.Val) ref.Val {
 // substring counts characters. Unlike in CEL's string extension, an end beyond the string is allowed, so that
 // substring(0, 80) shortens any text.
 func substring(args ...ref.Val) ref.Val {
-	text, start := str(args[0]), args[1].(types.Int)
+	text := str(args[0])
+	start := args[1].(types.Int)
 	end := max(start, types.Int(len(text)))
 	if len(args) > 2 {
 		end = args[2].(types.Int)
@@ -198,7 +201,8 @@ func offsetOf(text string, n types.Int) (offset int) {
 }
 
 func split(args ...ref.Val) ref.Val {
-	text, separator := str(args[0]), str(args[1])
+	text := str(args[0])
+	separator := str(args[1])
 	if len(separator) > maxShortPart { // no string is long enough for maxItems of them
 		return types.NewStringList(types.DefaultTypeAdapter, splitLong(text, separator))
 	}

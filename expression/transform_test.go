@@ -263,7 +263,8 @@ func TestTransformSizes(t *testing.T) {
 func TestTransformDelaysNoOtherHandler(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		evaluating, finish := make(chan struct{}, 100), make(chan struct{})
+		evaluating := make(chan struct{}, 100)
+		finish := make(chan struct{})
 		transformer, err := NewTransformer(func(*inbox.Source) string {
 			evaluating <- struct{}{}
 			<-finish

@@ -58,7 +58,8 @@ func (m *meter) jsonValue(v document.JSON) ref.Val {
 		value = types.Bool(text == "true")
 	default:
 		plain, ok := document.Unquote(text)
-		if value = types.String(plain); !ok {
+		value = types.String(plain)
+		if !ok {
 			value = m.value(providers.NoText)
 		} else if len(plain) != len(text)-len(`""`) {
 			copied = len(plain)

@@ -81,7 +81,7 @@ func (t *alertTarget) forward(
 ) inbox.Result {
 	// The handler may still have deliveries from before it got its format. Their payloads don't belong in a chat.
 	var n alert.Notice
-	if source != "" && source != inbox.OwnSource || json.Unmarshal(m.Body, &n) != nil || n.ID != m.MessageID {
+	if (source != "" && source != inbox.OwnSource) || json.Unmarshal(m.Body, &n) != nil || n.ID != m.MessageID {
 		return inbox.Result{
 			Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassRequest,
 			Error: "not sent: the message is not a notice, and a handler with a format receives only notices",
@@ -174,7 +174,9 @@ func (a *alertAttempt) latest(
 		return nil, nil
 	}
 	n := own
-	n.ID, n.Type, n.Text = m.MessageID, m.MessageType, ""
+	n.ID = m.MessageID
+	n.Type = m.MessageType
+	n.Text = ""
 	_ = json.Unmarshal(m.Body, &n) // if the body was erased, the type still decides the incident's state
 	return &n, nil
 }
@@ -211,7 +213,8 @@ func (a *alertAttempt) post(ctx, limited context.Context, body []byte) error {
 	if answer.Wait > 0 {
 		a.target.startCooldown(h, answer.Wait)
 	}
-	if r.ResponseStatus = answer.Status; answer.Accepted() {
+	r.ResponseStatus = answer.Status
+	if answer.Accepted() {
 		return nil // the body is omitted even for a ping: Discord's has the webhook's id
 	}
 	masks := auth{secrets: slices.Concat(a.webhook.Secrets, p.auth.secrets)}
@@ -222,13 +225,16 @@ func (a *alertAttempt) post(ctx, limited context.Context, body []byte) error {
 
 func (a *alertAttempt) refused(answer alert.Answer) {
 	r := &a.result
-	r.Class, r.Error = inbox.ClassStatus, "answered "+strconv.Itoa(answer.Status)
+	r.Class = inbox.ClassStatus
+	r.Error = "answered " + strconv.Itoa(answer.Status)
 	if answer.Advice != "" {
 		r.Error += ": " + answer.Advice
 	}
 	switch {
 	case answer.Limited():
-		r.Delay, r.AskedFor, r.Uncounted = answer.Wait, answer.Wait, true
+		r.Delay = answer.Wait
+		r.AskedFor = answer.Wait
+		r.Uncounted = true
 	case answer.Permanent || slices.Contains(a.handler.PermanentStatuses, answer.Status):
 		r.Verdict = inbox.VerdictPermanent
 	case answer.Status >= 300 && answer.Status <= 399: // its Location may repeat the secret

@@ -115,7 +115,8 @@ func TestAlertWaitsAfter429(t *testing.T) {
 		"slack": 30 * time.Second, "teams": 7 * time.Second, "discord": 1250 * time.Millisecond, "pagerduty": time.Minute,
 	} {
 		r := newAlertRig(t, format)
-		first, second := r.store(inbox.NoticeSourceSilent, 1), r.store(inbox.NoticeSourceSilent, 2)
+		first := r.store(inbox.NoticeSourceSilent, 1)
+		second := r.store(inbox.NoticeSourceSilent, 2)
 		r.Limit(wait)
 		if got := r.attempt(t, first); got.Verdict != inbox.VerdictRetry || got.Delay != wait || !got.Uncounted {
 			t.Errorf("%s: %s, want an uncounted retry after %s", format, show(got), wait)
@@ -140,7 +141,7 @@ func TestAlertPing(t *testing.T) {
 		r := newAlertRig(t, format)
 		got := r.forwarder.Ping(t.Context(), r.handler)
 		if shown := r.Shown(); got.Verdict != inbox.VerdictDone || len(shown) == 0 ||
-			!strings.Contains(shown[0].Text, "This is a test") || format == "pagerduty" && r.OpenIncidents() > 0 {
+			!strings.Contains(shown[0].Text, "This is a test") || (format == "pagerduty" && r.OpenIncidents() > 0) {
 			t.Errorf("%s: Ping = %s, and it shows %+v", format, show(got), shown)
 		}
 	}
@@ -205,7 +206,8 @@ func TestIncidentsInAnyOrder(t *testing.T) {
 				t.Fatalf("%d incidents are open after the notices in order, want %d", got, c.open)
 			}
 			for _, m := range r.notices {
-				if r.deliver(t, m); r.OpenIncidents() != c.open {
+				r.deliver(t, m)
+				if r.OpenIncidents() != c.open {
 					t.Errorf("%d incidents are open after a retry of %s, want %d", r.OpenIncidents(), m.MessageID, c.open)
 				}
 			}
@@ -218,7 +220,8 @@ func (r *alertRig) openKeys() string {
 	var keys []string
 	for _, event := range r.Shown() {
 		_, key, _ := strings.Cut(event.Key, "/incident/")
-		if keys = slices.DeleteFunc(keys, func(open string) bool { return open == key }); event.Action == "trigger" {
+		keys = slices.DeleteFunc(keys, func(open string) bool { return open == key })
+		if event.Action == "trigger" {
 			keys = append(keys, key)
 		}
 	}
@@ -244,7 +247,8 @@ func TestIncidentHasAKeyPerSeverity(t *testing.T) {
 	} {
 		r.storeWith(step.notice, 12, step.severity)
 		for _, m := range slices.Backward(r.notices) {
-			if r.deliver(t, m); r.openKeys() != step.want {
+			r.deliver(t, m)
+			if r.openKeys() != step.want {
 				t.Errorf("after %s, an attempt of %s leaves %q open, want %q",
 					step.notice, m.MessageID, r.openKeys(), step.want)
 			}
@@ -268,7 +272,8 @@ func TestIncidentPagesBeforeItResolvesItsWarning(t *testing.T) {
 	if got := r.attempt(t, worse); got.Verdict != inbox.VerdictRetry || r.openKeys() != "12/critical 12/warning" {
 		t.Errorf("the second request fails: %s with %q open, want a retry and both keys", show(got), r.openKeys())
 	}
-	if r.deliver(t, worse); r.openKeys() != "12/critical" {
+	r.deliver(t, worse)
+	if r.openKeys() != "12/critical" {
 		t.Errorf("after the retry %q are open, want only the critical key", r.openKeys())
 	}
 }
@@ -280,7 +285,8 @@ func TestRecoveryOvertakesARequest(t *testing.T) {
 		r.deliver(t, r.store(inbox.NoticeHandlerRecovered, 1))
 		return false
 	})
-	if r.deliver(t, r.store(inbox.NoticeHandlerFailing, 1)); r.OpenIncidents() != 0 {
+	r.deliver(t, r.store(inbox.NoticeHandlerFailing, 1))
+	if r.OpenIncidents() != 0 {
 		t.Errorf("the incident stays open: %+v", r.Shown())
 	}
 }
@@ -290,7 +296,8 @@ func TestRecoveryResolvesOnlyItsIncident(t *testing.T) {
 	r := newAlertRig(t, "pagerduty")
 	r.deliver(t, r.store(inbox.NoticeHandlerFailing, 1), r.store(inbox.NoticeHandlerRecovered, 2))
 	r.handler.CreatedAt = r.now // a handler of another installation, with the same routing key
-	if r.deliver(t, r.store(inbox.NoticeHandlerRecovered, 1)); r.OpenIncidents() != 1 {
+	r.deliver(t, r.store(inbox.NoticeHandlerRecovered, 1))
+	if r.OpenIncidents() != 1 {
 		t.Errorf("the incident was resolved: %+v", r.Shown())
 	}
 }
@@ -301,7 +308,8 @@ func TestIncidentIgnoresUnsubscribedNotices(t *testing.T) {
 	r.handler.MessageTypes = []string{"source.stalled", "source.recovered"}
 	recovered := r.store(inbox.NoticeSourceRecovered, 1)
 	r.store(inbox.NoticeSourceUnrouted, 1)
-	if r.deliver(t, recovered); r.OpenIncidents() != 0 {
+	r.deliver(t, recovered)
+	if r.OpenIncidents() != 0 {
 		t.Errorf("a type that the handler doesn't subscribe to opened an incident: %+v", r.Shown())
 	}
 	r.broken = errors.New("the database is unreachable")

@@ -71,13 +71,14 @@ func (t *httpTarget) judge(
 // accepts reports whether a response's status and headers are those of a success.
 func accepts(resp *http.Response) bool {
 	resultHeader := resp.Header.Get("Inbox-Result")
-	return resultHeader == "done" || resultHeader == "" && resp.StatusCode/100 == 2
+	return resultHeader == "done" || (resultHeader == "" && resp.StatusCode/100 == 2)
 }
 
 // judgeFailure fills in r for a response that is not a success. It returns the wait that a Retry-After asks for, or 0
 // if that header doesn't count.
 func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox.Result) (asked time.Duration) {
-	r.Class, r.Error = inbox.ClassStatus, "answered "+strconv.Itoa(resp.StatusCode)
+	r.Class = inbox.ClassStatus
+	r.Error = "answered " + strconv.Itoa(resp.StatusCode)
 	switch resultHeader := resp.Header.Get("Inbox-Result"); resultHeader {
 	case "":
 	case "permanent":

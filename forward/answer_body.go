@@ -67,7 +67,8 @@ func checkAnswer(
 	})
 	unpacked := decompress(raw, coding)
 	text := withoutByteOrderMarks(unpacked)
-	resp.Body, resp.ContentLength = io.NopCloser(bytes.NewReader(text)), int64(len(text))
+	resp.Body = io.NopCloser(bytes.NewReader(text))
+	resp.ContentLength = int64(len(text))
 	wrong := rules.Judge(sent, text)
 	switch {
 	case wrong == nil:
@@ -111,13 +112,15 @@ func readAnswer(body io.Reader, shortenTimeout func(), judge partJudge) ([]byte,
 	)
 	ended, judged := make(chan struct{}), len(raw.arrived())
 	watcher.Go(func() {
-		if sufficed = raw.awaitSuccess(judge, judged, ended); sufficed {
+		sufficed = raw.awaitSuccess(judge, judged, ended)
+		if sufficed {
 			shortenTimeout()
 		}
 	})
 	_, err := io.CopyBuffer(&raw, body, part)
 	close(ended)
-	if watcher.Wait(); sufficed {
+	watcher.Wait()
+	if sufficed {
 		err = nil
 	}
 	return raw.arrived(), err

@@ -46,7 +46,8 @@ func checkedAttemptWith(t *testing.T, cfg Config, h *inbox.Handler, rule, body s
 		Settings: []byte(`{"answer": ` + rule + `}`),
 	}}}
 	cfg.AsProvider = &asprovider.Builder{Sheets: catalog, Snapshot: func() *inbox.Snapshot { return snapshot }}
-	h.AsProvider, h.CheckAnswer = true, true
+	h.AsProvider = true
+	h.CheckAnswer = true
 	c, m := testMessage(body)
 	return newForwarder(t, cfg).Forward(t.Context(), h, "shop", c, m)
 }
@@ -142,7 +143,9 @@ func TestPingIsJudgedAsAScan(t *testing.T) {
 			}))
 			t.Cleanup(app.Close)
 			h := handlerAt(app.URL)
-			h.AsProvider, h.CheckAnswer, h.Sources = true, true, []string{"sf"}
+			h.AsProvider = true
+			h.CheckAnswer = true
+			h.Sources = []string{"sf"}
 			if r := f.Ping(t.Context(), h); r.ResponseStatus != 200 || (r.Verdict == inbox.VerdictDone) != (answer == success) {
 				t.Errorf("%s: after the answer %s, the ping is %s", variant, answer, show(r))
 			}

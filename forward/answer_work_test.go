@@ -48,7 +48,8 @@ func TestALongAnswerIsJudgedOnce(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var judged int
-			if checkBody(t, asprovider.AnswerRules{countingRule{&judged}}, body); judged > len(longPage)*3/2 {
+			checkBody(t, asprovider.AnswerRules{countingRule{&judged}}, body)
+			if judged > len(longPage)*3/2 {
 				t.Errorf("%s: %d bytes were judged for an answer of %d", name, judged, len(longPage))
 			}
 		})

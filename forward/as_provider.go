@@ -41,7 +41,7 @@ func (t *httpTarget) asProvider(
 // explainUnsigned adds to the error of a refused request why it had no new signature.
 func explainUnsigned(r *inbox.Result, out *asprovider.Request) {
 	refused := r.ResponseStatus == http.StatusBadRequest || r.ResponseStatus == http.StatusUnauthorized ||
-		r.ResponseStatus == http.StatusForbidden || out.Withheld && r.ResponseStatus != 0
+		r.ResponseStatus == http.StatusForbidden || (out.Withheld && r.ResponseStatus != 0)
 	if out.Unsigned != "" && refused && r.Verdict != inbox.VerdictDone {
 		r.Error = inbox.ErrorText(r.Error + "; inboxd didn't sign as the provider, because " + out.Unsigned)
 	}

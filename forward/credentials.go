@@ -45,7 +45,7 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 		switch {
 		case !validName(h.Name):
 			return s, &inbox.InvalidError{Field: field + ".name", Detail: "is not a valid header name"}
-		case isReserved(name) && name != "Host" || looksReserved(name) || strings.HasPrefix(name, "Webhook-"):
+		case (isReserved(name) && name != "Host") || looksReserved(name) || strings.HasPrefix(name, "Webhook-"):
 			return s, &inbox.InvalidError{
 				Field:  field + ".name",
 				Detail: "is a header that inboxd or the connection sets itself",
@@ -58,7 +58,8 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 		}
 		seen[name] = true
 		if name == "Host" {
-			if s.host = h.Value.Reveal(); !httpguts.ValidHostHeader(s.host) {
+			s.host = h.Value.Reveal()
+			if !httpguts.ValidHostHeader(s.host) {
 				return s, &inbox.InvalidError{Field: field + ".value", Detail: "must be a host, such as shop.example:8443"}
 			}
 			continue

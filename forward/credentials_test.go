@@ -184,7 +184,8 @@ func newAuthority(t *testing.T, name string) *authority {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.key, a.pem = parsed.(*ecdsa.PrivateKey), cert
+	a.key = parsed.(*ecdsa.PrivateKey)
+	a.pem = cert
 	return a
 }
 
@@ -204,7 +205,9 @@ func (a *authority) issue(t *testing.T, name string) (cert, key inbox.Secret) {
 	}
 	parent, signer := a.cert, a.key
 	if parent == nil {
-		template.IsCA, template.BasicConstraintsValid, template.KeyUsage = true, true, x509.KeyUsageCertSign
+		template.IsCA = true
+		template.BasicConstraintsValid = true
+		template.KeyUsage = x509.KeyUsageCertSign
 		template.ExtKeyUsage = nil
 		parent, signer = template, private
 	}
@@ -243,7 +246,8 @@ func serveTLS(t *testing.T, a, clients *authority, handler http.HandlerFunc) str
 
 func TestForwardClientCertificate(t *testing.T) {
 	t.Parallel()
-	ours, theirs := newAuthority(t, "ours"), newAuthority(t, "theirs")
+	ours := newAuthority(t, "ours")
+	theirs := newAuthority(t, "theirs")
 	var got atomic.Value
 	url := serveTLS(t, theirs, ours, func(_ http.ResponseWriter, r *http.Request) {
 		got.Store(r.TLS.PeerCertificates[0].Subject.CommonName)
@@ -269,8 +273,8 @@ func TestForwardClientCertificate(t *testing.T) {
 		{"two CAs", open, &inbox.TLSCredential{CA: ours.pem + theirs.pem}, true},
 	} {
 		r := f.Forward(t.Context(), withCredentials(tc.url, inbox.Credentials{TLS: tc.tls}), "shop", c, m)
-		if (r.Verdict == inbox.VerdictDone) != tc.done || !tc.done && r.Class != inbox.ClassTLS &&
-			r.Class != inbox.ClassConnection {
+		if (r.Verdict == inbox.VerdictDone) != tc.done || (!tc.done && r.Class != inbox.ClassTLS &&
+			r.Class != inbox.ClassConnection) {
 			t.Errorf("%s: %s, want it done: %t", tc.name, show(r), tc.done)
 		}
 	}
@@ -303,7 +307,8 @@ func (e *tokenEndpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = r.ParseForm()
 	user, _, _ := r.BasicAuth()
 	e.mu.Lock()
-	e.form, e.user = r.PostForm, user
+	e.form = r.PostForm
+	e.user = user
 	answer := e.answer
 	e.mu.Unlock()
 	if answer != nil && answer(w, n) {
@@ -588,7 +593,7 @@ func TestCheckCredentials(t *testing.T) {
 	for _, tc := range tests {
 		err := New(Config{}).Check(withCredentials("https://handler.example", tc.credentials))
 		wrong, _ := errors.AsType[*inbox.InvalidError](err)
-		if tc.field == "" && err != nil || tc.field != "" && (wrong == nil || wrong.Field != tc.field) {
+		if (tc.field == "" && err != nil) || (tc.field != "" && (wrong == nil || wrong.Field != tc.field)) {
 			t.Errorf("%s: Check = %v, want one of %q", tc.name, err, tc.field)
 		}
 		if err != nil && (strings.Contains(err.Error(), "planted") || strings.Contains(err.Error(), "secret:")) {

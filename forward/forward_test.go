@@ -157,7 +157,12 @@ func TestForwardHeaders(t *testing.T) {
 	}
 
 	// The id is the message's id for every attempt and handler.
-	c.RetryCount, c.ReplayNo, c.ClaimSeq, m.BizKey, m.MessageType, m.ContentType = 0, 0, 99, "", "", ""
+	c.RetryCount = 0
+	c.ReplayNo = 0
+	c.ClaimSeq = 99
+	m.BizKey = ""
+	m.MessageType = ""
+	m.ContentType = ""
 	f.Forward(t.Context(), h, "shop", c, m)
 	got = <-requests
 	for name, want := range map[string]string{
@@ -251,7 +256,10 @@ func TestForwardOwnValues(t *testing.T) {
 	url, requests := record(t)
 	f := newForwarder(t, Config{})
 	c, m := testMessage("{}")
-	m.BizKey, m.MessageType, m.MessageID, m.ContentType = "a\r\nInbox-Fence: 1", "t\x01", "订单 1", "text/plain\x00"
+	m.BizKey = "a\r\nInbox-Fence: 1"
+	m.MessageType = "t\x01"
+	m.MessageID = "订单 1"
+	m.ContentType = "text/plain\x00"
 	if r := f.Forward(t.Context(), handlerAt(url), "shop", c, m); r.Verdict != inbox.VerdictDone {
 		t.Fatalf("result = %s", show(r))
 	}
@@ -598,7 +606,8 @@ func TestTheErrorNamesRetryAfter(t *testing.T) {
 		}))
 		t.Cleanup(srv.Close)
 		h := handlerAt(srv.URL)
-		h.Name, h.Late = "shop", test.late
+		h.Name = "shop"
+		h.Late = test.late
 		if r := forward(t, h); r.Error != test.want {
 			t.Errorf("%s: error = %q, want %q", name, r.Error, test.want)
 		}
@@ -814,7 +823,7 @@ func TestForwardKeepAlive(t *testing.T) {
 			c, m := testMessage("{}")
 			for range 5 {
 				r := f.Forward(t.Context(), handlerAt(url), "shop", c, m)
-				if r.ResponseStatus != status || status == 500 && len(r.ResponseBody) != min(size, maxStoredAnswer) {
+				if r.ResponseStatus != status || (status == 500 && len(r.ResponseBody) != min(size, maxStoredAnswer)) {
 					t.Errorf("result = %s", show(r))
 				}
 			}
@@ -1208,7 +1217,8 @@ func TestForwardStoppedHTTP2(t *testing.T) {
 func TestForwardBesideOneThatHangs(t *testing.T) {
 	t.Parallel()
 	const hanging = 4
-	begun, release := make(chan struct{}, hanging), make(chan struct{})
+	begun := make(chan struct{}, hanging)
+	release := make(chan struct{})
 	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/hangs" {
 			begun <- struct{}{}
@@ -1235,7 +1245,8 @@ func TestForwardBesideOneThatHangs(t *testing.T) {
 		<-begun
 	}
 	other := handlerAt(srv.URL + "/quick")
-	other.ID, other.Timeout = 4, time.Minute
+	other.ID = 4
+	other.Timeout = time.Minute
 	if r := f.Forward(t.Context(), other, "shop", c, m); r.Verdict != inbox.VerdictDone {
 		t.Errorf("the other handler: %s", show(r))
 	}
@@ -1276,7 +1287,9 @@ func FuzzHeader(f *testing.F) {
 	p := newPrepared(handlerAt("http://handler.test"))
 	f.Fuzz(func(t *testing.T, lines []byte, messageID, bizKey string) {
 		c, m := testMessage("{}")
-		m.Headers, m.MessageID, m.BizKey = lines, messageID, bizKey
+		m.Headers = lines
+		m.MessageID = messageID
+		m.BizKey = bizKey
 		header := p.header("inboxd/test", "shop", c, m, time.Unix(1_700_000_000, 0))
 		for name, want := range map[string]string{
 			headerWebhookID: "msg_7", headerWebhookTimestamp: "1700000000", headerFence: "41", headerAttempt: "3",
@@ -1330,7 +1343,8 @@ func sink(b *testing.B) string {
 
 func serveSink(conn net.Conn) {
 	defer conn.Close()
-	buf, n := make([]byte, 64<<10), 0
+	buf := make([]byte, 64<<10)
+	n := 0
 	length := []byte("\r\nContent-Length: ")
 	for {
 		end := bytes.Index(buf[:n], []byte("\r\n\r\n"))

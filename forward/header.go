@@ -77,7 +77,8 @@ type headerBuilder struct {
 
 // add adds a header value. It skips a value that would make http.Transport reject the request.
 func (f *headerBuilder) add(name, value string) {
-	if value = strings.Trim(value, " \t"); !validValue(value) {
+	value = strings.Trim(value, " \t")
+	if !validValue(value) {
 		return
 	}
 	if old, ok := f.header[name]; ok {
@@ -238,7 +239,8 @@ func appendTraceparent(dst []byte, received []string) (_ []byte, kept bool) {
 		// The sampled flag is the lowest bit of this hex digit. For 0-9 it equals the lowest bit of the ASCII code, and for
 		// a-f it is the inverse.
 		digit := received[0][54]
-		if flags = digit & 1; digit >= 'a' {
+		flags = digit & 1
+		if digit >= 'a' {
 			flags ^= 1
 		}
 	} else {
@@ -265,7 +267,7 @@ func validTraceparent(s string) bool {
 	if version == "ff" || strings.Trim(trace, "0") == "" || strings.Trim(span, "0") == "" {
 		return false
 	}
-	return len(s) == length || version != "00" && s[length] == '-'
+	return len(s) == length || (version != "00" && s[length] == '-')
 }
 
 // validName reports whether name is a valid header name: a token as defined in RFC 9110 section 5.6.2.
@@ -275,7 +277,7 @@ func validName(name string) bool { return inbox.HTTPHeaderName(name) == name }
 // (RFC 9110 section 5.5). Bytes from 0x80 up are allowed, even if they are not valid UTF-8.
 func validValue(value string) bool {
 	for i := range len(value) {
-		if c := value[i]; c < ' ' && c != '\t' || c == 0x7f {
+		if c := value[i]; (c < ' ' && c != '\t') || c == 0x7f {
 			return false
 		}
 	}

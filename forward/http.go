@@ -51,7 +51,8 @@ type httpTarget struct {
 func newHTTPTarget(cfg Config) *httpTarget {
 	t := &httpTarget{cfg: cfg, userAgent: "inboxd/" + cfg.Version, prepared: make(map[int64]*prepared)}
 	t.transport = t.newTransport(&tls.Config{})
-	if t.plain = t.transport; !cfg.NetHTTP {
+	t.plain = t.transport
+	if !cfg.NetHTTP {
 		t.plain = newRenewed(cfg.Clock, func() transport {
 			return &http1.Transport{Dial: cfg.Dial, MaxHeader: headerLimit, MaxIdle: maxIdle, IdleTime: idleTimeout}
 		})
@@ -211,7 +212,8 @@ func (t *httpTarget) exchange(
 	if accepts(resp) {
 		upload.await(limited, h.Timeout-time.Since(started))
 		if ctx.Err() != nil && !upload.complete() { // the handler may still be reading, and would lose the message
-			r.Class, r.Error = inbox.ClassConnection, "stopped while sending the body; the handler had already answered"
+			r.Class = inbox.ClassConnection
+			r.Error = "stopped while sending the body; the handler had already answered"
 			return
 		}
 	}

@@ -71,9 +71,11 @@ func maskUTF16(answer []byte, secret string, offset int, order binary.ByteOrder,
 		origin []int // for each byte of text, where its character begins in answer
 	)
 	for at := offset; at+2 <= len(answer); {
-		r, size := rune(order.Uint16(answer[at:])), 2
+		r := rune(order.Uint16(answer[at:]))
+		size := 2
 		if utf16.IsSurrogate(r) && at+4 <= len(answer) {
-			if r = utf16.DecodeRune(r, rune(order.Uint16(answer[at+2:]))); r != utf8.RuneError {
+			r = utf16.DecodeRune(r, rune(order.Uint16(answer[at+2:])))
+			if r != utf8.RuneError {
 				size = 4
 			}
 		}
@@ -111,7 +113,8 @@ func replaceSpans(text []byte, spans []span, with []byte) []byte {
 	var replaced []byte
 	rest := 0 // the start of what isn't copied yet
 	for _, s := range spans {
-		replaced, rest = append(append(replaced, text[rest:s.from]...), with...), s.to
+		replaced = append(append(replaced, text[rest:s.from]...), with...)
+		rest = s.to
 	}
 	return append(replaced, text[rest:]...)
 }
@@ -139,7 +142,7 @@ func matchByte(text []byte, b byte) (n int, cut bool) {
 	if len(text) == 0 {
 		return 0, true
 	}
-	letter := '0' <= b && b <= '9' || 'A' <= b && b <= 'Z' || 'a' <= b && b <= 'z'
+	letter := ('0' <= b && b <= '9') || ('A' <= b && b <= 'Z') || ('a' <= b && b <= 'z')
 	if !letter && strings.IndexByte(`\%&+`, text[0]) >= 0 {
 		for _, spelling := range []string{
 			`\` + string(rune(b)), fmt.Sprintf(`\u%04x`, b), fmt.Sprintf("%%%02x", b),

@@ -55,7 +55,8 @@ func startNode(t *testing.T, protocol string) *nodeApp {
 	app := &nodeApp{roots: x509.NewCertPool(), output: bufio.NewScanner(output)}
 	app.roots.AddCert(lender.Certificate())
 	app.address = "127.0.0.1:" + app.line(t)
-	if app.url = "https://" + app.address; protocol == "http" {
+	app.url = "https://" + app.address
+	if protocol == "http" {
 		app.url = "http://" + app.address
 	}
 	return app

@@ -75,7 +75,8 @@ func (f *Forwarder) withBody(m *inbox.Message, source *inbox.Source, body []byte
 		return strings.EqualFold(name, signature) || slices.Contains(bodyHeaders, name) || inbox.IsSecretHeader(name)
 	}
 	out := *m
-	out.Body, out.ContentType = body, "application/json"
+	out.Body = body
+	out.ContentType = "application/json"
 	out.Headers = inbox.NewHeaders(inbox.Notes{Path: m.Headers.Path(), Query: m.Headers.Query()}, nil, nil)
 	for name, value := range m.Headers.All() {
 		if !drop(name) {

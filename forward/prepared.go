@@ -76,7 +76,8 @@ func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if p = t.prepared[h.ID]; p.matches(h) {
+	p = t.prepared[h.ID]
+	if p.matches(h) {
 		return p, p.err // another goroutine built it in the meantime, and it may already have a token
 	}
 	if p != nil {
@@ -84,7 +85,8 @@ func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 	}
 	p = newPrepared(h)
 	p.transport = t.plain
-	if p.ownsTransport = p.err == nil && p.request.URL.Scheme == "https"; p.ownsTransport {
+	p.ownsTransport = p.err == nil && p.request.URL.Scheme == "https"
+	if p.ownsTransport {
 		p.transport = t.newTransport(cmp.Or(p.auth.tls, &tls.Config{}))
 	}
 	if tokens := p.auth.tokens; tokens != nil {
@@ -106,7 +108,7 @@ func newPrepared(h *inbox.Handler) *prepared {
 		url: h.URL, secrets: slices.Clone(h.Secrets), faulty: h.SecretFault != "", credentials: h.Credentials,
 	}
 	u, err := url.Parse(h.URL)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" {
 		p.err = errURL
 		return p
 	}
@@ -123,10 +125,12 @@ func newPrepared(h *inbox.Handler) *prepared {
 		p.err = errSecretFault
 		return p
 	}
-	if p.signers, p.err = newSigners(h.Secrets); p.err != nil {
+	p.signers, p.err = newSigners(h.Secrets)
+	if p.err != nil {
 		return p
 	}
-	if p.auth, p.err = newAuth(h.Credentials, u.Scheme); p.err == nil && p.auth.authorization != "" {
+	p.auth, p.err = newAuth(h.Credentials, u.Scheme)
+	if p.err == nil && p.auth.authorization != "" {
 		p.authorization = p.auth.authorization
 	}
 	p.request.Host = cmp.Or(p.auth.host, u.Host)

@@ -221,7 +221,8 @@ func (t *queueTarget) forward(
 		if err != nil {
 			r = failedWrite(limited, r, err)
 		}
-		if cancel(); errors.Is(err, queue.ErrNotSent) {
+		cancel()
+		if errors.Is(err, queue.ErrNotSent) {
 			w.suspend(r.Error)
 		}
 	} else {
@@ -272,7 +273,8 @@ func failedWrite(ctx context.Context, r inbox.Result, err error) inbox.Result {
 	case errors.Is(err, queue.ErrNotSent):
 		r.Uncounted = true // the message is not to blame, so this doesn't use up a retry
 	case errors.Is(err, queue.ErrRefused):
-		r.Verdict, r.Class = inbox.VerdictPermanent, inbox.ClassRequest
+		r.Verdict = inbox.VerdictPermanent
+		r.Class = inbox.ClassRequest
 	case errors.Is(err, queue.ErrUnroutable):
 		r.Class = inbox.ClassUnroutable
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):

@@ -29,7 +29,8 @@ type queueTokens struct {
 // get returns a token that hasn't expired. It returns the cached token unless a renewal is due.
 func (q *queueTokens) get(ctx context.Context) (string, error) {
 	q.mu.Lock()
-	token, now := q.token, time.Now()
+	token := q.token
+	now := time.Now()
 	if now.Before(q.renewAt) && now.Before(q.expires) {
 		q.mu.Unlock()
 		return token, nil

@@ -34,7 +34,8 @@ func (n *movingName) configure(cfg Config) Config {
 func TestSteadyTrafficFollowsTheName(t *testing.T) {
 	t.Parallel()
 	withEachClient(t, func(t *testing.T, protocol string, cfg Config) {
-		old, present := startNode(t, protocol), startNode(t, protocol)
+		old := startNode(t, protocol)
+		present := startNode(t, protocol)
 		cfg.RootCAs = old.roots
 		var name movingName
 		name.address.Store(old.address)

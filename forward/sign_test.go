@@ -43,7 +43,9 @@ func verify(t *testing.T, secret inbox.Secret, header http.Header, body []byte) 
 
 func TestSign(t *testing.T) {
 	t.Parallel()
-	first, second, other := secretOf("the first key, 24 bytes.."), secretOf("\x00\xff the second key"), secretOf("another")
+	first := secretOf("the first key, 24 bytes..")
+	second := secretOf("\x00\xff the second key")
+	other := secretOf("another")
 	signers := make([]*signer, 0, 2)
 	for _, secret := range []inbox.Secret{first, second} {
 		s, err := newSigner(secret)

@@ -157,10 +157,13 @@ func (t *tokenSource) fetch(ctx context.Context, seen int) (*oauth2.Token, error
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.fetches++
-	if t.lastErr = err; err != nil {
+	t.lastErr = err
+	if err != nil {
 		return nil, err
 	}
-	t.token, t.suspect, t.discarded = token, t.discarded, false
+	t.token = token
+	t.suspect = t.discarded
+	t.discarded = false
 	return token, nil
 }
 
@@ -190,7 +193,8 @@ func (t *tokenSource) refused(token string) bool {
 	if t.suspect {
 		return false
 	}
-	t.token, t.discarded = nil, true
+	t.token = nil
+	t.discarded = true
 	return true
 }
 
@@ -242,7 +246,7 @@ func (t *tokenSource) explain(err error) (inbox.Class, string) {
 		if c == inbox.ClassRefused {
 			class = c
 		}
-	} else if errors.As(err, &timeout) && timeout.Timeout() || errors.Is(err, context.DeadlineExceeded) {
+	} else if (errors.As(err, &timeout) && timeout.Timeout()) || errors.Is(err, context.DeadlineExceeded) {
 		text = fmt.Sprintf("no answer within %v", tokenTimeout)
 	}
 	return class, "no token from " + t.host + ": " + text

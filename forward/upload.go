@@ -116,5 +116,6 @@ func (l *cutOffLog) report(log *zerolog.Logger, h *inbox.Handler, id inbox.Deliv
 	log.Warn().Str("handler", h.Name).Stringer("delivery", id).Int("unlogged", l.unlogged).
 		Msg("the handler has accepted a delivery without reading its whole body; if it needs the body, " +
 			"let it read before it answers, and replay the delivery")
-	l.loggedAt, l.unlogged = time.Now(), 0
+	l.loggedAt = time.Now()
+	l.unlogged = 0
 }

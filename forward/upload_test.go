@@ -66,7 +66,8 @@ func TestShortBodiesBesideLongOnes(t *testing.T) {
 	sending.Wait()
 	for range 60 {
 		got := app.line(t)
-		if missing[got]--; missing[got] < 0 {
+		missing[got]--
+		if missing[got] < 0 {
 			t.Fatalf("the app got: %s", got)
 		}
 	}
@@ -159,8 +160,10 @@ func TestUnfinishedUploadsDontFloodTheLog(t *testing.T) {
 		var logged bytes.Buffer
 		f := newForwarder(t, Config{Dial: answerFirst(t, 200, 0, 0), Logger: zerolog.New(&logged)})
 		c, m := testMessage(strings.Repeat("PAYLOAD", pipedPart))
-		h, other := handlerAt("http://127.0.0.1/?token=QUERY"), handlerAt("http://127.0.0.1")
-		other.ID, other.Name = 4, "other"
+		h := handlerAt("http://127.0.0.1/?token=QUERY")
+		other := handlerAt("http://127.0.0.1")
+		other.ID = 4
+		other.Name = "other"
 		for range 20 { // of 5 s each
 			f.Forward(t.Context(), h, "shop", c, m)
 		}

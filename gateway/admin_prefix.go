@@ -21,7 +21,7 @@ var (
 func checkAdminURL(text string) error {
 	u, err := url.Parse(text)
 	switch {
-	case err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" ||
+	case err != nil || (u.Scheme != "https" && u.Scheme != "http") || u.Hostname() == "" ||
 		u.Scheme+"://"+u.Host+u.Path != text:
 		return fmt.Errorf("--admin-url: %q must consist of http:// or https://, a host and an optional path", text)
 	case strings.HasSuffix(u.Path, "/"):

@@ -62,7 +62,8 @@ func alarmMessage(h *inbox.Handler, n inbox.Notice) *inbox.Message {
 	if !h.Incidents {
 		plain := plainType(n)
 		n.ID, n.Type = plain+strings.TrimPrefix(n.ID, string(n.Type)), inbox.NoticeType(plain)
-		n.Incident, n.Severity = "", ""
+		n.Incident = ""
+		n.Severity = ""
 	}
 	body, _ := json.Marshal(n) // it has only texts, and a time of our own clock
 	return &inbox.Message{MessageID: n.ID, MessageType: string(n.Type), ContentType: "application/json", Body: body}
@@ -96,7 +97,7 @@ func (g *Gateway) alarmHandlers(n inbox.Notice) []*inbox.Handler {
 		}
 		m := alarmMessage(h, n)
 		answer, asked := inbox.Ask(snapshot.Expressions, ownSource, m, []*inbox.Handler{h})[h.ID]
-		return !h.Subscribes(inbox.OwnSource, m.MessageType) || asked && !answer.Yes
+		return !h.Subscribes(inbox.OwnSource, m.MessageType) || (asked && !answer.Yes)
 	})
 }
 

@@ -56,7 +56,7 @@ func (c *certificate) renew(context.Context) error {
 func (c *certificate) load() error {
 	isRenewal := c.current.Load() != nil
 	chain, err := os.ReadFile(c.certFile)
-	if err != nil || isRenewal && bytes.Equal(chain, c.chain) {
+	if err != nil || (isRenewal && bytes.Equal(chain, c.chain)) {
 		return err
 	}
 	key, err := os.ReadFile(c.keyFile)

@@ -43,7 +43,10 @@ func TestCertificateRenewal(t *testing.T) {
 	publish(oldCert, oldKey)
 	cfg := newConfig(t, "postgres:///unused?host="+t.TempDir())
 	s := &cfg.Settings
-	s.TLSCert, s.TLSKey, s.AdminTLSCert, s.AdminTLSKey = link+"/cert", link+"/key", link+"/cert", link+"/key"
+	s.TLSCert = link + "/cert"
+	s.TLSKey = link + "/key"
+	s.AdminTLSCert = link + "/cert"
+	s.AdminTLSKey = link + "/key"
 	g, err := New(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)

@@ -91,10 +91,10 @@ func (g *Gateway) safeguards(ctx context.Context) (connect.Installation, error) 
 		return connect.Installation{}, err
 	}
 	has := func(setting, role, task string) bool {
-		return setting != "" || !g.hasRole(role) && slices.ContainsFunc(system.Reports, func(i tally.Instance) bool {
+		return setting != "" || (!g.hasRole(role) && slices.ContainsFunc(system.Reports, func(i tally.Instance) bool {
 			_, runs := i.Tasks[task]
 			return runs
-		})
+		}))
 	}
 	own, _ := blob.Open(g.cfg.Settings.Spool) // nil without the setting
 	return connect.Installation{

@@ -40,7 +40,7 @@ func (g *Gateway) isDirect(r *http.Request) bool {
 func (g *Gateway) isOwnHost(host string) bool {
 	called := &url.URL{Host: host}
 	address, err := netip.ParseAddr(called.Hostname())
-	if err == nil && address.IsLoopback() || strings.EqualFold(called.Hostname(), "localhost") {
+	if (err == nil && address.IsLoopback()) || strings.EqualFold(called.Hostname(), "localhost") {
 		return true
 	}
 	// Any other name of this machine must come with the listener's port.

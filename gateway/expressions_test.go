@@ -14,7 +14,8 @@ import (
 func TestOperatorsDelayNoRouting(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t, pgtest.New(t).URL)
-	evaluating, finish := make(chan struct{}, runtime.GOMAXPROCS(0)), make(chan struct{})
+	evaluating := make(chan struct{}, runtime.GOMAXPROCS(0))
+	finish := make(chan struct{})
 	held := func(*inbox.Source, string, []byte) (any, error) {
 		evaluating <- struct{}{}
 		<-finish

@@ -47,7 +47,8 @@ func (g *Gateway) listHost(s *inbox.Source) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		resolved.Secrets, resolved.SecretFault = mock.Secrets, ""
+		resolved.Secrets = mock.Secrets
+		resolved.SecretFault = ""
 	}
 	list, err := g.catalog.EventList(resolved, providers.EventAccess{
 		Key: key, Config: s.APIConfig, Transport: g.listTransport,

@@ -71,7 +71,8 @@ func (g *Gateway) settleKeyFile(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("%w, and isn't created until the database answers: %w", settings.keyFileError(), err)
 		}
-		if g.keyFile.needed.Store(needed); needed {
+		g.keyFile.needed.Store(needed)
+		if needed {
 			f := g.keyFileFinding()
 			g.cfg.Log.Error().Str("file", path).Strs("commands", f.Commands).Msg(f.Problem + " " + f.Effect)
 			return nil

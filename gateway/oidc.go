@@ -59,7 +59,7 @@ func isSecureURL(text string) bool {
 		return false
 	}
 	address, _ := netip.ParseAddr(u.Hostname())
-	return u.Scheme == "https" || u.Scheme == "http" && (address.IsLoopback() || u.Hostname() == "localhost")
+	return u.Scheme == "https" || (u.Scheme == "http" && (address.IsLoopback() || u.Hostname() == "localhost"))
 }
 
 func (f *OIDCSettings) clientSecret() (string, error) {
@@ -114,7 +114,8 @@ func (f *Settings) signIn() (*api.People, error) {
 	if err := errors.Join(err, err2, err3); err != nil {
 		return nil, err
 	}
-	policy.Allow, policy.Deny = egress.Rules{}, egress.Rules{}
+	policy.Allow = egress.Rules{}
+	policy.Deny = egress.Rules{}
 	return &api.People{Issuer: f.OIDCIssuer, Grants: grants, Provider: openid.New(openid.Config{
 		Issuer: f.OIDCIssuer, ClientID: f.OIDCClientID, ClientSecret: secret,
 		RedirectURL: f.AdminURL + api.CallbackPath, Scopes: f.OIDCScopes, Claim: f.OIDCClaim,

@@ -69,7 +69,7 @@ func TestGrants(t *testing.T) {
 		"ops=admin:[":                  nil,
 	} {
 		got, err := (&OIDCSettings{OIDCRoles: []string{text}}).grants()
-		if (err != nil) != (want == nil) || want != nil && !reflect.DeepEqual(got[0], *want) {
+		if (err != nil) != (want == nil) || (want != nil && !reflect.DeepEqual(got[0], *want)) {
 			t.Errorf("%s = %+v, %v, want %+v", text, got, err, want)
 		}
 	}

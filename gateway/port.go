@@ -85,7 +85,8 @@ func (g *Gateway) AdminURL() string { return g.admin.url() }
 
 // url returns the URL at which a program on this machine reaches the port.
 func (p *port) url() string {
-	scheme, address := "http", p.Addr().String()
+	scheme := "http"
+	address := p.Addr().String()
 	if p.certificate != nil {
 		scheme = "https"
 	}

@@ -81,8 +81,10 @@ func TestProbeThatHangsUp(t *testing.T) {
 	}
 	defer db.Close()
 	h := &readiness{db: db, snapshots: db.Snapshots(), metric: prometheus.NewGauge(prometheus.GaugeOpts{})}
-	h.canSpool, h.isSpooling = func() bool { return false }, func() bool { return false }
-	h.awaitsKey, h.logins = func() bool { return false }, &dberr.Logins{}
+	h.canSpool = func() bool { return false }
+	h.isSpooling = func() bool { return false }
+	h.awaitsKey = func() bool { return false }
+	h.logins = &dberr.Logins{}
 	if err := h.snapshots.Refresh(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,8 @@ func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
 	guard := func(next http.Handler) http.Handler {
 		return api.RequireToken(g.adminDB, guesses, g.cfg.Log)(api.RequireEverything(g.cfg.Log)(next))
 	}
-	scrape, detailed := promhttp.HandlerFor(g.registry, promhttp.HandlerOpts{}), g.readiness.probe(g.readinessWarnings)
+	scrape := promhttp.HandlerFor(g.registry, promhttp.HandlerOpts{})
+	detailed := g.readiness.probe(g.readinessWarnings)
 	metrics := api.RequireToken(g.scrapeTokens, guesses, g.cfg.Log)(api.RequireEverything(g.cfg.Log)(scrape))
 	if g.admin.local() {
 		metrics = g.allowDirect(scrape, metrics)
@@ -69,7 +70,8 @@ func (g *Gateway) adminRoutes(draining <-chan struct{}) []route {
 		return routes
 	}
 	server := g.api(guesses, draining)
-	home, pages := console.Home(g.adminPrefix()), console.Below(g.adminPrefix())
+	home := console.Home(g.adminPrefix())
+	pages := console.Below(g.adminPrefix())
 	return append(routes, []route{
 		{"", "/api/v1/*", server},                // inboxd's commands and operators' programs
 		{"", "/openapi.yaml", server},            // client generators

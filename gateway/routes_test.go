@@ -22,7 +22,8 @@ func TestRoutes(t *testing.T) {
 				continue
 			}
 			err := chi.Walk(part, func(method, path string, _ http.Handler, _ ...func(http.Handler) http.Handler) error {
-				if walked++; !listed.Match(chi.NewRouteContext(), method, path) {
+				walked++
+				if !listed.Match(chi.NewRouteContext(), method, path) {
 					t.Errorf("the %s listener answers %s %s, which is not on its list", name, method, path)
 				}
 				return nil

@@ -286,7 +286,7 @@ func (f *Settings) Check() error {
 		wrong("--refused-ratio must be above 0 and at most 1")
 	}
 	if u, err := url.Parse(f.HeartbeatURL); f.HeartbeatURL != "" &&
-		(err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "") {
+		(err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "") {
 		wrong("--heartbeat-url must be an http or https URL")
 	}
 	if f.CheckPublicURL && f.PublicURL == "" {

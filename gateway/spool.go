@@ -154,10 +154,12 @@ func (c *sourcesCopy) update(ctx context.Context) error {
 		return periodic.ErrSkipped
 	case version != c.written || time.Since(c.writtenAt) > copyRenewal:
 		began, err := time.Now(), c.write(ctx)
-		if g.reporter.Note(health.TaskSpoolCopy, began, err); err != nil {
+		g.reporter.Note(health.TaskSpoolCopy, began, err)
+		if err != nil {
 			return err
 		}
-		c.written, c.writtenAt = version, began
+		c.written = version
+		c.writtenAt = began
 	}
 	return nil
 }
@@ -195,7 +197,8 @@ func (c *sourcesCopy) follow(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(startgate.WithPass(ctx), followTimeout)
 	defer cancel()
 	sources, err := c.gateway.db.Sources(ctx)
-	if c.followedAt = time.Now(); err == nil && len(sources) > 0 && !reflect.DeepEqual(sources, c.followed) {
+	c.followedAt = time.Now()
+	if err == nil && len(sources) > 0 && !reflect.DeepEqual(sources, c.followed) {
 		c.followed = sources
 		c.read.Store(c.snapshotOf(sources))
 	}

@@ -15,7 +15,8 @@ func TestTemporaryFolders(t *testing.T) {
 		var log strings.Builder
 		g := &Gateway{cfg: newConfig(t, "")}
 		g.cfg.Log, g.cfg.Settings.Spool, g.cfg.Settings.Archive = zerolog.New(&log), url, url
-		if g.logFolderWarnings(); strings.Count(log.String(), "temporary folder") != want {
+		g.logFolderWarnings()
+		if strings.Count(log.String(), "temporary folder") != want {
 			t.Errorf("%q: want %d warnings in %q", url, want, log.String())
 		}
 	}

@@ -65,7 +65,7 @@ func (f *Filter) Wants(m *MessageState) bool {
 	if f.HandlerID != 0 {
 		return slices.ContainsFunc(m.Deliveries, f.WantsDelivery)
 	}
-	return (f.HasStatus(m.Status) || m.Status == Done && m.Discarded && f.HasStatus(Discarded)) &&
+	return (f.HasStatus(m.Status) || (m.Status == Done && m.Discarded && f.HasStatus(Discarded))) &&
 		(f.anyDeliveryTime() || slices.ContainsFunc(m.Deliveries, f.deliveredInTime))
 }
 
@@ -84,7 +84,7 @@ func (f *Filter) WantsDelivery(d DeliveryState) bool {
 		(f.anyDeliveryTime() || f.deliveredInTime(d)) &&
 		(f.ResponseStatus == 0 || f.ResponseStatus >= LeastFailed || d.ResponseStatus == f.ResponseStatus) &&
 		(f.LastClass == "" || d.LastClass == f.LastClass) &&
-		(f.LastResponseStatus == 0 || d.LastClass != "" && d.LastResponseStatus == max(f.LastResponseStatus, 0))
+		(f.LastResponseStatus == 0 || (d.LastClass != "" && d.LastResponseStatus == max(f.LastResponseStatus, 0)))
 }
 
 // Page is one page of a list.

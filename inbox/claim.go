@@ -169,14 +169,14 @@ type Result struct {
 // known to be at fault: its breaker was open, or its queue was unreachable. Other failures are Uncounted too, such as
 // a 410 or a chat's 429, but say nothing about an outage.
 func (r *Result) HandlerDown() bool {
-	return r.Uncounted && (r.Class == ClassConnection || r.Class == ClassStatus && r.ResponseStatus >= 502)
+	return r.Uncounted && (r.Class == ClassConnection || (r.Class == ClassStatus && r.ResponseStatus >= 502))
 }
 
 // Rejected reports whether the handler's own code has refused the message, without asking for time. A status from 502
 // up may be a proxy's.
 func (r *Result) Rejected() bool {
 	return r.Class == ClassFunction ||
-		r.Class == ClassStatus && r.ResponseStatus < 502 && r.ResponseStatus != 408 && r.ResponseStatus != 429
+		(r.Class == ClassStatus && r.ResponseStatus < 502 && r.ResponseStatus != 408 && r.ResponseStatus != 429)
 }
 
 // ValidText replaces invalid UTF-8 and NUL bytes with U+FFFD, so that PostgreSQL accepts the text.
@@ -188,7 +188,8 @@ const maxErrorText = 1024
 
 // ErrorText prepares a text for Result.Error: it applies ValidText and truncates the result to 1 KB.
 func ErrorText(text string) string {
-	if text = ValidText(text); len(text) > maxErrorText {
+	text = ValidText(text)
+	if len(text) > maxErrorText {
 		text = strings.ToValidUTF8(text[:maxErrorText], "")
 	}
 	return text

@@ -52,7 +52,7 @@ type TLSCredential struct {
 // Empty reports whether no credentials are set.
 func (c *Credentials) Empty() bool {
 	return c == nil ||
-		len(c.Headers) == 0 && c.Bearer == "" && c.Basic == nil && c.OAuth2 == nil && c.TLS == nil && c.Sealed == ""
+		(len(c.Headers) == 0 && c.Bearer == "" && c.Basic == nil && c.OAuth2 == nil && c.TLS == nil && c.Sealed == "")
 }
 
 // Equal reports whether c and other contain the same credentials.

@@ -88,7 +88,8 @@ func (m *Message) Separate(s Stored) (own Message, d Difference, allowed bool) {
 		own = own.Apart(s.ID)
 	} else { // the business key stays, because it is unique only within a type
 		own.MessageID = m.typedID()
-		own.FormerID, own.FormerIDIsSecret = "", false
+		own.FormerID = ""
+		own.FormerIDIsSecret = false
 		allowed = s.OtherType == messagetype.Deliver
 	}
 	d = Difference{From: s.ID, MessageID: m.MessageID, OwnID: own.MessageID}
@@ -135,7 +136,8 @@ func withHashSuffix(text string, body []byte) string {
 // ordering key is unchanged.
 func (m *Message) Apart(from int64) Message {
 	own := *m
-	own.MessageID, own.FormerID = m.OwnID(), ""
+	own.MessageID = m.OwnID()
+	own.FormerID = ""
 	if m.FormerIDIsSecret {
 		own.FormerID = m.withBodySuffix(m.FormerID)
 	} else if IsEncoded(m.Body) {

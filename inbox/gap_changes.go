@@ -43,7 +43,8 @@ func (s *Source) LimitComparison(before *Source, newIDs bool, now time.Time) boo
 	)
 	switch was, is := time.Duration(before.Retention.KeyDays), time.Duration(s.Retention.KeyDays); {
 	case newIDs:
-		from, why = now.Add(idChangeMargin), "the source's provider, variant or id settings were changed, so older "+
+		from = now.Add(idChangeMargin)
+		why = "the source's provider, variant or id settings were changed, so older " +
 			"messages may have other ids"
 	case was > 0 && (is == 0 || is > was) && now.Sub(s.CreatedAt) > was*day: // a younger source still has all keys
 		from, why = now.Add(-(was-1)*day), fmt.Sprintf("the source's key_days was %d until %s, so older messages may "+
@@ -52,6 +53,7 @@ func (s *Source) LimitComparison(before *Source, newIDs bool, now time.Time) boo
 	if !from.After(s.ComparableFrom) {
 		return false
 	}
-	s.ComparableFrom, s.ComparableWhy = from, why
+	s.ComparableFrom = from
+	s.ComparableWhy = why
 	return true
 }

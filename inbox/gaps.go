@@ -151,7 +151,9 @@ func (r *GapRecord) Skip(from, until time.Time, why string) {
 
 // ForgetSkipped undoes Skip.
 func (r *GapRecord) ForgetSkipped() {
-	r.SkippedFrom, r.SkippedUntil, r.SkippedWhy = time.Time{}, time.Time{}, ""
+	r.SkippedFrom = time.Time{}
+	r.SkippedUntil = time.Time{}
+	r.SkippedWhy = ""
 }
 
 // GapState is everything that is known about the completeness of a source.
@@ -221,7 +223,8 @@ const (
 // EarliestGap returns the earliest time that a check may compare, and the reason. back is how far the provider's list
 // goes. Before the source's keys expire, a stored message can't be told from a missing one.
 func (s *Source) EarliestGap(back time.Duration, now time.Time) (earliest time.Time, why string) {
-	if earliest, why = s.movingLimit(back, now); earliest.Before(s.ComparableFrom) {
+	earliest, why = s.movingLimit(back, now)
+	if earliest.Before(s.ComparableFrom) {
 		return s.ComparableFrom, s.ComparableWhy
 	}
 	return earliest, why
@@ -249,7 +252,9 @@ func (g *GapState) Plan(c *GapCheck, s *Source, back time.Duration) bool {
 	if c.Since.IsZero() {
 		c.Since = g.defaultSince(c, s)
 	}
-	c.SourceID, c.Source, c.Position = s.ID, s.Name, c.Since
+	c.SourceID = s.ID
+	c.Source = s.Name
+	c.Position = c.Since
 	if earliest, why := s.EarliestGap(back, g.At); c.Since.Before(earliest) {
 		c.Shorten(earliest, why)
 	}
@@ -258,7 +263,9 @@ func (g *GapState) Plan(c *GapCheck, s *Source, back time.Duration) bool {
 
 // Shorten moves the start of a check to the result of EarliestGap.
 func (c *GapCheck) Shorten(earliest time.Time, why string) {
-	c.Since, c.Position, c.Note = earliest, earliest, "The check can't begin earlier, because "+why+"."
+	c.Since = earliest
+	c.Position = earliest
+	c.Note = "The check can't begin earlier, because " + why + "."
 }
 
 func (g *GapState) defaultSince(c *GapCheck, s *Source) time.Time {

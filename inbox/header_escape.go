@@ -39,7 +39,7 @@ func HTTPHeaderName(name string) string {
 }
 
 func isNotToken(r rune) bool {
-	isAlphanumeric := '0' <= r && r <= '9' || 'A' <= r && r <= 'Z' || 'a' <= r && r <= 'z'
+	isAlphanumeric := ('0' <= r && r <= '9') || ('A' <= r && r <= 'Z') || ('a' <= r && r <= 'z')
 	return !isAlphanumeric && r != '-' && !strings.ContainsRune("!#$%&'*+.^_`|~", r)
 }
 
@@ -47,7 +47,7 @@ func isNotToken(r rune) bool {
 // other than tab is encoded as base64 between colons, which is the byte sequence format of RFC 9651.
 func HTTPHeaderValue(value string) string {
 	for i := range len(value) {
-		if c := value[i]; c < ' ' && c != '\t' || c == 0x7f {
+		if c := value[i]; (c < ' ' && c != '\t') || c == 0x7f {
 			return ":" + base64.StdEncoding.EncodeToString([]byte(value)) + ":"
 		}
 	}

@@ -18,7 +18,8 @@ func (h Headers) WithRemarks(remarks ...string) Headers {
 	var notes Headers
 	for _, remark := range remarks {
 		// A remark may quote a source's settings, which can contain line breaks.
-		if remark = strings.Join(strings.Fields(ValidText(remark)), " "); remark != "" {
+		remark = strings.Join(strings.Fields(ValidText(remark)), " ")
+		if remark != "" {
 			notes = notes.Append(noteRemark, remark)
 		}
 	}

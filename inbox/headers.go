@@ -190,7 +190,8 @@ func (h Headers) ExpressionFailures() []ExpressionFailure {
 		line, rest, _ := bytes.Cut(h[len(noteFailed+": "):], []byte(lineEnd))
 		handler, reason, _ := strings.Cut(string(line), " ")
 		id, _ := strconv.ParseInt(handler, 10, 64)
-		failures, h = append(failures, ExpressionFailure{id, reason}), rest
+		failures = append(failures, ExpressionFailure{id, reason})
+		h = rest
 	}
 	return failures
 }

@@ -217,7 +217,8 @@ func TestRouteNotesFailures(t *testing.T) {
 		}
 	}
 	s.Handlers = s.Handlers[:2]
-	if s.Route(&inbox.Source{Name: "shop"}, &m); string(m.Headers) != headers {
+	s.Route(&inbox.Source{Name: "shop"}, &m)
+	if string(m.Headers) != headers {
 		t.Errorf("without the handler that failed the headers are %q, want %q", m.Headers, headers)
 	}
 }

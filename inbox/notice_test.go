@@ -9,7 +9,8 @@ import (
 
 func TestIncidentsSelectNotices(t *testing.T) {
 	t.Parallel()
-	own, all := []string{inbox.OwnSource, "shop"}, []string{"*"}
+	own := []string{inbox.OwnSource, "shop"}
+	all := []string{"*"}
 	handlers := []*inbox.Handler{
 		{ID: 1, Name: "plain", Sources: own, MessageTypes: all},
 		{ID: 2, Name: "named", Sources: own, MessageTypes: []string{"incident.opened", "handler.*"}},
@@ -37,11 +38,13 @@ func TestIncidentsSelectNotices(t *testing.T) {
 		for _, route := range m.Routes {
 			routed = append(routed, snapshot.Handler(route.HandlerID).Name)
 		}
-		if slices.Sort(routed); !slices.Equal(routed, test.want) {
+		slices.Sort(routed)
+		if !slices.Equal(routed, test.want) {
 			t.Errorf("%s of %s is routed to %v, want %v", test.messageType, test.source, routed, test.want)
 		}
 		for _, h := range handlers {
-			want, why := slices.Contains(test.want, h.Name), h.Declines(m, inbox.Answer{})
+			want := slices.Contains(test.want, h.Name)
+			why := h.Declines(m, inbox.Answer{})
 			if got := h.Subscribes(test.source, test.messageType); got != want || (why == "") != want {
 				t.Errorf("%s and %s of %s: Subscribes = %t and Declines = %q, want %t",
 					h.Name, test.messageType, test.source, got, why, want)

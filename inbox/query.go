@@ -23,7 +23,8 @@ func ParseQuery(query string) []QueryParameter {
 		for piece := range strings.SplitSeq(part, ";") {
 			if at > 0 {
 				if p := parseParameter(piece); p.IsCredential() || p.MayBeCredential() {
-					parameters, start = append(parameters, parseParameter(part[start:at-1])), at
+					parameters = append(parameters, parseParameter(part[start:at-1]))
+					start = at
 				}
 			}
 			at += len(piece) + 1
@@ -59,7 +60,8 @@ func formDecode(text string) string {
 	for i := 0; i < len(raw); i++ {
 		c := raw[i]
 		if escaped, ok := hexDigits(raw[i:], "%", 2); ok {
-			c, i = byte(escaped), i+2
+			c = byte(escaped)
+			i = i + 2
 		} else if c == '+' {
 			c = ' '
 		}

@@ -54,7 +54,8 @@ func (h Headers) WithOriginal(o *QueueOriginal) Headers {
 		form := slices.IndexFunc(forms, func(f lineForm) bool {
 			return f.name == header.Name && f.value == string(header.Value) && header.Value != nil && header.Native == nil
 		})
-		if fields = binary.AppendUvarint(fields, uint64(form+1)); form < 0 {
+		fields = binary.AppendUvarint(fields, uint64(form+1))
+		if form < 0 {
 			fields = appendField(appendField(appendField(fields, []byte(header.Name)), header.Value), header.Native)
 		}
 	}
@@ -99,7 +100,8 @@ var lowerName = memo.Func(strings.ToLower)
 func (h Headers) lineForms() []lineForm {
 	forms := make([]lineForm, 0, 48)
 	for name, value := range h.All() {
-		if forms = append(forms, lineForm{name, value}, lineForm{lowerName(name), value}); len(forms) == 2*64 {
+		forms = append(forms, lineForm{name, value}, lineForm{lowerName(name), value})
+		if len(forms) == 2*64 {
 			break
 		}
 	}
@@ -116,7 +118,8 @@ type fieldReader struct {
 func (r *fieldReader) number(limit int) int {
 	number, n := binary.Uvarint(r.rest)
 	if n <= 0 || number > uint64(limit) {
-		r.rest, r.damaged = nil, true
+		r.rest = nil
+		r.damaged = true
 		return 0
 	}
 	r.rest = r.rest[n:]
@@ -126,9 +129,11 @@ func (r *fieldReader) number(limit int) int {
 func (r *fieldReader) field() (field []byte) {
 	switch size := r.number(len(r.rest)) - 1; {
 	case size > len(r.rest):
-		r.rest, r.damaged = nil, true
+		r.rest = nil
+		r.damaged = true
 	case size >= 0:
-		field, r.rest = r.rest[:size:size], r.rest[size:]
+		field = r.rest[:size:size]
+		r.rest = r.rest[size:]
 	}
 	return field
 }

@@ -118,7 +118,7 @@ func afterName(path string) string {
 // CheckPublicURL returns an error if text can't be the URL that a provider calls, or a prefix of that URL.
 func CheckPublicURL(text string) error {
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" ||
+	if err != nil || (u.Scheme != "https" && u.Scheme != "http") || u.Host == "" ||
 		u.User != nil || strings.ContainsAny(text, "?#") {
 		return errors.New("must be an http or https URL without a user, query or fragment")
 	}

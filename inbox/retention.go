@@ -52,7 +52,7 @@ func (r Retention) Change(messageDays, outcomeDays, keyDays *int) (Retention, er
 	return r, nil
 }
 
-func outlasts(days, others int) bool { return days == 0 || others > 0 && others <= days }
+func outlasts(days, others int) bool { return days == 0 || (others > 0 && others <= days) }
 
 // The reasons why a day's partition can't be removed yet.
 var (

@@ -33,7 +33,8 @@ func (m *MessageState) Limit(r *Reach) {
 	if len(m.Deliveries) == all {
 		return
 	}
-	m.Status, m.Discarded = Done, false
+	m.Status = Done
+	m.Discarded = false
 	if len(m.Deliveries) > 0 {
 		statuses := make([]Status, len(m.Deliveries))
 		for i, d := range m.Deliveries {

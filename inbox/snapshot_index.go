@@ -18,13 +18,15 @@ func newDirectory(s, before *Snapshot) *directory {
 	if before == nil || before.directory == nil {
 		before = &Snapshot{directory: &directory{}}
 	}
-	known, d := before.directory, &directory{}
+	known := before.directory
+	d := &directory{}
 	var rebuilt bool
 	sourceKey := func(s *Source) (int64, string) { return s.ID, s.Name }
 	handlerKey := func(h *Handler) (int64, string) { return h.ID, h.Name }
 	d.sources, _ = known.sources.follow(before.Sources, s.Sources, sourceKey)
 	d.handlers, rebuilt = known.handlers.follow(before.Handlers, s.Handlers, handlerKey)
-	if d.topics = known.topics; rebuilt {
+	d.topics = known.topics
+	if rebuilt {
 		d.topics = newTopics(s.Handlers)
 	}
 	d.hasExpression = d.topics.hasExpression || slices.ContainsFunc(d.handlers.changed, func(c change[Handler]) bool {
@@ -83,7 +85,8 @@ func (n *idIndex[T]) follow(
 			i, j = i+1, j+1
 			continue
 		}
-		removed, added := i < len(before), j < len(now)
+		removed := i < len(before)
+		added := j < len(now)
 		if removed && added {
 			_, was := key(before[i])
 			_, is := key(now[j])

@@ -31,8 +31,10 @@ func TestSnapshotFollows(t *testing.T) {
 			return
 		}
 		h := &inbox.Handler{Name: fmt.Sprint("h", random.IntN(1000))}
-		if made++; i < len(handlers) && random.IntN(2) == 0 {
-			h.Name, h.ID = handlers[i].Name, handlers[i].ID
+		made++
+		if i < len(handlers) && random.IntN(2) == 0 {
+			h.Name = handlers[i].Name
+			h.ID = handlers[i].ID
 		} else {
 			h.ID = made
 		}
@@ -61,7 +63,8 @@ func TestSnapshotFollows(t *testing.T) {
 		next := (&inbox.Snapshot{Version: version, Sources: sources, Handlers: handlers}).Follow(before)
 		for _, source := range append(names, inbox.OwnSource) {
 			for _, messageType := range types {
-				got, want := inbox.Message{MessageType: messageType}, inbox.Message{MessageType: messageType}
+				got := inbox.Message{MessageType: messageType}
+				want := inbox.Message{MessageType: messageType}
 				next.Route(&inbox.Source{Name: source}, &got)
 				plain.Route(&inbox.Source{Name: source}, &want)
 				for _, routes := range [][]inbox.Route{got.Routes, want.Routes} {
@@ -104,10 +107,12 @@ func BenchmarkRoute(b *testing.B) {
 	for _, n := range []int{10, 500, 5000} {
 		b.Run(fmt.Sprint("handlers=", n), func(b *testing.B) {
 			s := prepared(&inbox.Snapshot{Handlers: manyHandlers(n)}, nil)
-			m, source := &inbox.Message{MessageType: "order-7.paid"}, &inbox.Source{Name: "shop"}
+			m := &inbox.Message{MessageType: "order-7.paid"}
+			source := &inbox.Source{Name: "shop"}
 			b.ReportAllocs()
 			for b.Loop() {
-				if s.Route(source, m); len(m.Routes) != 3 {
+				s.Route(source, m)
+				if len(m.Routes) != 3 {
 					b.Fatalf("%d routes, want 3", len(m.Routes))
 				}
 			}
@@ -122,7 +127,8 @@ func BenchmarkFollow(b *testing.B) {
 			s := prepared(&inbox.Snapshot{Handlers: manyHandlers(n)}, nil)
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
-				changed, at := slices.Clone(s.Handlers), i%n
+				changed := slices.Clone(s.Handlers)
+				at := i % n
 				h := *changed[at]
 				changed[at] = &h
 				s = prepared(&inbox.Snapshot{Version: int64(i), Handlers: changed}, s)

@@ -64,7 +64,7 @@ var ErrHandlerURL = errors.New(
 
 // CheckHandlerURL returns ErrHandlerURL if text is not a valid handler URL.
 func CheckHandlerURL(text string) error {
-	if name, ok := (&Handler{URL: text}).Function(); ok && IsName(name) || IsWebURL(text) || IsQueueURL(text) {
+	if name, ok := (&Handler{URL: text}).Function(); (ok && IsName(name)) || IsWebURL(text) || IsQueueURL(text) {
 		return nil
 	}
 	return ErrHandlerURL

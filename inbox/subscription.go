@@ -116,7 +116,8 @@ func (s *Snapshot) Route(source *Source, m *Message) {
 
 // readKeys uses the snapshot's version of the source, because that is the one that the insert checks.
 func (s *Snapshot) readKeys(source int64, m *Message) {
-	m.LookupValues, m.Tenant = nil, ""
+	m.LookupValues = nil
+	m.Tenant = ""
 	current := s.SourceByID(source)
 	if current == nil {
 		return

@@ -76,8 +76,8 @@ func (t *Text) In(m *Message, signature string) bool {
 func (t *Text) in(text []byte) bool {
 	has := func(b byte) bool { return bytes.IndexByte(text, b) >= 0 }
 	return t.scan(text, false, false) ||
-		(has('\\') || has('%')) && t.scan(text, true, false) ||
-		t.spaced && has('+') && t.scan(text, true, true)
+		((has('\\') || has('%')) && t.scan(text, true, false)) ||
+		(t.spaced && has('+') && t.scan(text, true, true))
 }
 
 // scan makes one pass over text, normalizing it in the same way as NewText.
@@ -85,12 +85,14 @@ func (t *Text) scan(text []byte, decode, form bool) bool {
 	matched, afterSpace := 0, false
 	for i := 0; i < len(text); {
 		if matched == 0 {
-			if i += t.skip(text[i:]); i == len(text) {
+			i += t.skip(text[i:])
+			if i == len(text) {
 				break
 			}
 		}
 		b := text[i]
-		r, n := rune(b), 1
+		r := rune(b)
+		n := 1
 		switch {
 		case b >= utf8.RuneSelf:
 			r, n = utf8.DecodeRune(text[i:])
@@ -107,7 +109,9 @@ func (t *Text) scan(text []byte, decode, form bool) bool {
 		if afterSpace && matched > 0 && isWord(r) && isWord(t.runes[matched-1]) {
 			matched = t.step(matched, ' ')
 		}
-		if matched, afterSpace = t.step(matched, unicode.ToLower(r)), false; matched == len(t.runes) {
+		matched = t.step(matched, unicode.ToLower(r))
+		afterSpace = false
+		if matched == len(t.runes) {
 			return true
 		}
 	}
@@ -150,7 +154,8 @@ func readEscaped(text []byte) (r rune, size int) {
 			if !ok {
 				break
 			}
-			if char[n] = byte(b); utf8.FullRune(char[:n+1]) {
+			char[n] = byte(b)
+			if utf8.FullRune(char[:n+1]) {
 				r, _ = utf8.DecodeRune(char[:n+1])
 				return r, 3 * (n + 1)
 			}

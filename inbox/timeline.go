@@ -240,14 +240,15 @@ func (t *Timeline) addRuns(
 		id DeliveryID
 		no int
 	}
-	begun, handlers := map[run]Event{}, map[int64]bool{}
+	begun := map[run]Event{}
+	handlers := map[int64]bool{}
 	see := func(id DeliveryID, handler string, no int, by time.Time) {
 		if id.Handler == 0 {
 			return
 		}
 		handlers[id.Handler] = true
 		r := run{id, no}
-		if e, ok := begun[r]; !ok || !by.IsZero() && by.Before(e.At) {
+		if e, ok := begun[r]; !ok || (!by.IsZero() && by.Before(e.At)) {
 			begun[r] = Event{
 				At: by, Kind: EventReplayed, Delivery: id, Handler: handler,
 				ReplayNo: no, Detail: "at this time or shortly before",
@@ -282,7 +283,9 @@ func (t *Timeline) addRuns(
 			e.At = m.ReceivedAt
 		}
 		if r.no == 0 {
-			e.At, e.Kind, e.Detail = stored, EventRouted, "the handler was subscribed when the message arrived"
+			e.At = stored
+			e.Kind = EventRouted
+			e.Detail = "the handler was subscribed when the message arrived"
 		}
 		t.add(e)
 	}
@@ -296,7 +299,8 @@ func (t *Timeline) addOutcome(o OutcomeEntry) {
 	}
 	switch o.Result {
 	case Unrouted:
-		e.Kind, e.Detail = EventUnrouted, "no handler was subscribed when the message arrived"
+		e.Kind = EventUnrouted
+		e.Detail = "no handler was subscribed when the message arrived"
 	case Duplicate:
 		e.Kind, e.Detail = EventDuplicate, fmt.Sprintf("message %d has the same business key", o.DupOf)
 	case Done:
@@ -305,15 +309,19 @@ func (t *Timeline) addOutcome(o OutcomeEntry) {
 			e.Detail = fmt.Sprintf("late: message %d has a later event time and was delivered first", o.LateAfter)
 		}
 	default:
-		e.Kind, e.SupersededBy = EventDiscarded, o.SupersededBy
+		e.Kind = EventDiscarded
+		e.SupersededBy = o.SupersededBy
 		if o.SupersededBy != 0 {
 			e.Detail = fmt.Sprintf("superseded by message %d", o.SupersededBy)
 		}
 	}
 	if !o.ClaimedAt.IsZero() {
 		claimed := e
-		claimed.At, claimed.Kind = o.ClaimedAt, EventClaimed
-		claimed.Detail, claimed.ResponseStatus, claimed.Duration = "", 0, 0
+		claimed.At = o.ClaimedAt
+		claimed.Kind = EventClaimed
+		claimed.Detail = ""
+		claimed.ResponseStatus = 0
+		claimed.Duration = 0
 		t.add(claimed)
 	}
 	e.ResponseBody = []byte(o.ResponseBody)
@@ -357,10 +365,12 @@ func (t *Timeline) addActedOn(a AuditEntry, attempts []AttemptEntry) {
 
 // addParked adds an EventParked at the end of the attempt that caused the parking.
 func (t *Timeline) addParked(e Event, attempts []AttemptEntry) {
-	e.At, e.Kind = t.Message.ReceivedAt, EventParked
+	e.At = t.Message.ReceivedAt
+	e.Kind = EventParked
 	for _, a := range attempts {
 		if a.DeliveryID == e.Delivery && a.ClaimSeq == e.ClaimSeq && !a.Stale {
-			e.At, e.ReplayNo = a.FinishedAt, a.ReplayNo
+			e.At = a.FinishedAt
+			e.ReplayNo = a.ReplayNo
 		}
 	}
 	t.add(e)
@@ -371,9 +381,12 @@ func (t *Timeline) addLive(d DeliveryState, attempts []AttemptEntry) {
 	e := Event{Delivery: d.DeliveryID, Handler: d.Handler, ClaimSeq: d.ClaimSeq, ReplayNo: d.ReplayNo}
 	switch d.Status {
 	case Processing:
-		e.At, e.Kind, e.Owner = d.ClaimedAt, EventClaimed, d.Owner
+		e.At = d.ClaimedAt
+		e.Kind = EventClaimed
+		e.Owner = d.Owner
 		t.add(e)
-		e.At, e.Kind = d.LeaseUntil, EventLeaseEnds
+		e.At = d.LeaseUntil
+		e.Kind = EventLeaseEnds
 	case ManualRequired:
 		e.Detail = d.LastError
 		t.addParked(e, attempts)

@@ -24,7 +24,8 @@ func Roles() []Role { return []Role{RoleRead, RoleOperate, RoleAdmin} }
 
 // Includes reports whether r has all the permissions of other. It returns false if either role is unknown.
 func (r Role) Includes(other Role) bool {
-	mine, needed := slices.Index(Roles(), r), slices.Index(Roles(), other)
+	mine := slices.Index(Roles(), r)
+	needed := slices.Index(Roles(), other)
 	return needed >= 0 && mine >= needed
 }
 

@@ -41,7 +41,8 @@ func (t *Timeline) AddSent(bodies []SentPreview) {
 			continue
 		}
 		if c := (claim{e.Delivery, e.ClaimSeq}); unreported[c] != nil {
-			e.SentBody, e.SentSize = unreported[c].Start, unreported[c].Size
+			e.SentBody = unreported[c].Start
+			e.SentSize = unreported[c].Size
 			delete(unreported, c)
 		}
 	}

@@ -95,7 +95,8 @@ func nameDistance(a, b string) int {
 	shorter := min(len(a), len(b))
 	allowed := min(shorter/3, 2)
 	if d := max(len(a), len(b)) - shorter; d <= allowed {
-		if d = editdistance.Between(a, b); d <= allowed {
+		d = editdistance.Between(a, b)
+		if d <= allowed {
 			return d
 		}
 	}

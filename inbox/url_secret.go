@@ -32,7 +32,8 @@ func IsMaskedURL(text string) bool { return strings.Contains(text, masked) }
 // is the credentials that are used with the result. UnmaskURL returns false if the scheme or hosts differ, or if a
 // secret has moved or would become visible.
 func UnmaskURL(changed, whole string, c *Credentials) (string, bool) {
-	now, was := urlParts.FindStringSubmatch(changed), urlParts.FindStringSubmatch(whole)
+	now := urlParts.FindStringSubmatch(changed)
+	was := urlParts.FindStringSubmatch(whole)
 	shown := urlParts.FindStringSubmatch(MaskURL(whole, c))
 	if now == nil || was == nil || shown == nil || !slices.Equal(now[1:4], shown[1:4]) {
 		return "", false
@@ -46,7 +47,8 @@ func UnmaskURL(changed, whole string, c *Credentials) (string, bool) {
 	}
 	result += was[3] + now[4]
 	parameters := strings.Split(now[5], "&")
-	wasParameters, shownParameters := strings.Split(was[5], "&"), strings.Split(shown[5], "&")
+	wasParameters := strings.Split(was[5], "&")
+	shownParameters := strings.Split(shown[5], "&")
 	for i, parameter := range parameters {
 		if at := slices.Index(shownParameters, parameter); at >= 0 && IsMaskedURL(parameter) {
 			parameters[i], shownParameters[at] = wasParameters[at], "" // a parameter name can be repeated
@@ -67,10 +69,14 @@ func replaceURLSecrets(text string, c *Credentials, replace func(secret string) 
 		return text
 	}
 	part := func(n int) string { return text[max(at[2*n], 0):max(at[2*n+1], 0)] }
-	scheme, user, host, path, query := strings.ToLower(part(1)), part(2), part(3), part(4), part(5)
+	scheme := strings.ToLower(part(1))
+	user := part(2)
+	host := part(3)
+	path := part(4)
+	query := part(5)
 	isWeb := scheme == "http" || scheme == "https"
 	// NATS clients treat a user without a password as a token.
-	isToken := strings.HasPrefix(scheme, "nats") && (c == nil || c.Basic == nil && c.Sealed == "")
+	isToken := strings.HasPrefix(scheme, "nats") && (c == nil || (c.Basic == nil && c.Sealed == ""))
 	result := part(1) + "://"
 	if at[4] >= 0 {
 		if isWeb || isToken {
@@ -84,7 +90,8 @@ func replaceURLSecrets(text string, c *Credentials, replace func(secret string) 
 		}
 		query = replaceParameters(query, replace)
 	}
-	if result += host + path; at[10] >= 0 {
+	result += host + path
+	if at[10] >= 0 {
 		result += "?" + query
 	}
 	return result

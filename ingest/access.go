@@ -110,7 +110,8 @@ func (in *ingress) challenge(answer http.Header, request *providers.Request) {
 
 // admit applies the source's access checks. If the request fails one, admit writes the answer and returns false.
 func (s *Server) admit(w http.ResponseWriter, r *http.Request, in *ingress) bool {
-	wrongPath, asked := in.admitPath(r), &in.access
+	wrongPath := in.admitPath(r)
+	asked := &in.access
 	if wrongPath == "" && len(asked.networks)+len(asked.basic) == 0 {
 		return true
 	}
@@ -172,7 +173,8 @@ func withoutDropped(r *providers.Request, stored string) http.Header {
 	if r.RawQuery == stored {
 		return r.Header
 	}
-	h, kept := maps.Clone(r.Header), strings.Split(stored, "&")
+	h := maps.Clone(r.Header)
+	kept := strings.Split(stored, "&")
 	stripCopies(h, r.RawQuery, func(p inbox.QueryParameter) bool {
 		if len(kept) > 0 && kept[0] == p.Raw {
 			kept = kept[1:]
@@ -224,7 +226,8 @@ func stripIndexed(h http.Header, texts []string) {
 			joined, names = append(joined, value...), append(names, name)
 		}
 	}
-	index, stripped := suffixarray.New(joined), make([]bool, len(names))
+	index := suffixarray.New(joined)
+	stripped := make([]bool, len(names))
 	slices.Sort(texts)
 	for _, text := range slices.Compact(texts) {
 		for _, at := range index.Lookup([]byte(text), -1) {

@@ -52,7 +52,8 @@ func TestChallenges(t *testing.T) {
 	add := func(source *inbox.Source, challenges ...string) {
 		source.ID = int64(len(sources) + 1)
 		source.Enabled = true
-		sources, want[source.Name] = append(sources, source), challenges
+		sources = append(sources, source)
+		want[source.Name] = challenges
 	}
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
@@ -77,7 +78,8 @@ func TestChallenges(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	signed.Name, signed.AccessKeys = "password-and-signature", keys
+	signed.Name = "password-and-signature"
+	signed.AccessKeys = keys
 	add(signed, basic)
 
 	_, router := newTestServer(t, sources...)
@@ -87,7 +89,7 @@ func TestChallenges(t *testing.T) {
 		got := w.Header().Values("WWW-Authenticate")
 		known := len(got) == 1 && (got[0] == basic || got[0] == "Bearer")
 		if w.Code != http.StatusUnauthorized || !known ||
-			want[source.Name][0] != "" && !slices.Equal(got, want[source.Name]) {
+			(want[source.Name][0] != "" && !slices.Equal(got, want[source.Name])) {
 			t.Errorf("%s: %d, WWW-Authenticate %q", source.Name, w.Code, got)
 		}
 	}

@@ -64,10 +64,12 @@ func (e *stripeEvent) items(t *testing.T, r *providers.Request) []providers.Item
 func (e *stripeEvent) send(t *testing.T, bodies string) {
 	t.Helper()
 	for text := range strings.FieldsSeq(bodies) {
-		signed, answer := e.request(text), httptest.NewRecorder()
+		signed := e.request(text)
+		answer := httptest.NewRecorder()
 		r := httptest.NewRequest(signed.Method, signed.Path+"?"+signed.RawQuery, bytes.NewReader(signed.Body))
 		r.Header = signed.Header
-		if e.router.ServeHTTP(answer, r); answer.Code != http.StatusOK {
+		e.router.ServeHTTP(answer, r)
+		if answer.Code != http.StatusOK {
 			t.Fatalf("%s got %d %s, want 200", text, answer.Code, answer.Body)
 		}
 	}
@@ -110,7 +112,8 @@ func (e *stripeEvent) want(t *testing.T, delivered, quarantined string) {
 		return strings.Join(e.Texts(t, `SELECT concat(j->>'api_version', ':', j->>'note')
 FROM `+from+`, CAST(convert_from(body, 'UTF8') AS json) AS j ORDER BY id`), " ")
 	}
-	got, kept := read("(SELECT id, body FROM inbox_message JOIN delivery USING (id) OFFSET 0) AS m"), read("quarantine")
+	got := read("(SELECT id, body FROM inbox_message JOIN delivery USING (id) OFFSET 0) AS m")
+	kept := read("quarantine")
 	if got != delivered || kept != quarantined {
 		t.Fatalf("delivered %q and quarantined %q, want %q and %q", got, kept, delivered, quarantined)
 	}

@@ -56,7 +56,10 @@ func (b *batchRoom) tryReserve(items, copied int) bool {
 func (s *Server) verify(a *arrival) ([]providers.Item, error) {
 	room := &batchRoom{intake: &s.intake, free: s.intake.limit - a.reserved}
 	a.request.Reserve = room.tryReserve
-	defer func() { a.request.Reserve, a.reserved = nil, a.reserved+room.reserved }()
+	defer func() {
+		a.request.Reserve = nil
+		a.reserved = a.reserved + room.reserved
+	}()
 	items, err := a.in.verifier.Verify(a.request)
 	if room.reserved == room.needs {
 		return items, err

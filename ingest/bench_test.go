@@ -37,7 +37,8 @@ func BenchmarkServe(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	source.Name, source.Enabled = "shop", true
+	source.Name = "shop"
+	source.Enabled = true
 	verifier, err := catalog.Configure(source)
 	if err != nil {
 		b.Fatal(err)
@@ -101,7 +102,8 @@ func BenchmarkServe(b *testing.B) {
 // BenchmarkManyParameters measures the cost of hiding the credentials in a forged request's query.
 func BenchmarkManyParameters(b *testing.B) {
 	for _, n := range []int{1, 300, 3000} {
-		r, parameters := &providers.Request{Header: http.Header{}}, make([]string, n)
+		r := &providers.Request{Header: http.Header{}}
+		parameters := make([]string, n)
 		for i := range n {
 			parameters[i] = "key=" + strconv.Itoa(i)
 			r.Header.Set("H"+strconv.Itoa(i), "v")

@@ -41,7 +41,8 @@ func isNoRoom(err error) bool {
 func (s *Server) readBody(w http.ResponseWriter, r *http.Request, limit int64) (body []byte, err error) {
 	from, size := r.Body, r.ContentLength
 	if size < 0 { // the length is unknown, as with chunked encoding
-		from, size = http.MaxBytesReader(untraced(w), r.Body, limit), limit+1
+		from = http.MaxBytesReader(untraced(w), r.Body, limit)
+		size = limit + 1
 	}
 	body = make([]byte, 0, min(size, initialBuffer))
 	for len(body) == 0 && err == nil {

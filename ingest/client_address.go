@@ -79,7 +79,8 @@ func forwardedFor(text string) (chain []string, ok bool) {
 			names++
 			name, named = pair[2]+pair[3], true
 		}
-		if more = pair[4] != ""; pair[4] == ";" {
+		more = pair[4] != ""
+		if pair[4] == ";" {
 			continue
 		}
 		if names > 1 {

@@ -108,7 +108,8 @@ func (c *committer) submit(s *submission, timeout <-chan time.Time) ([]inbox.Sto
 		return c.submitLarge(s, timeout)
 	}
 	for range maxReroutes {
-		s.done, s.err = make(chan struct{}), nil
+		s.done = make(chan struct{})
+		s.err = nil
 		if !c.enqueue(s) {
 			return nil, errIntakeFull
 		}
@@ -147,7 +148,8 @@ func (c *committer) withdraw(s *submission) bool {
 	if at < 0 {
 		return false
 	}
-	c.waiting, c.rows = slices.Delete(c.waiting, at, at+1), c.rows-len(s.messages)
+	c.waiting = slices.Delete(c.waiting, at, at+1)
+	c.rows = c.rows - len(s.messages)
 	return true
 }
 
@@ -195,7 +197,8 @@ func (c *committer) next() (batch []*submission, rows int) {
 		rows += len(s.messages)
 		bytes += s.bytes
 	}
-	batch, c.waiting = c.waiting[:n:n], c.waiting[n:]
+	batch = c.waiting[:n:n]
+	c.waiting = c.waiting[n:]
 	c.rows -= rows
 	c.inFlight += rows
 	if c.mayFlush() {
@@ -226,7 +229,8 @@ const reroutesBeforeLock = 2
 func (c *committer) flush(ctx context.Context, batch []*submission) {
 	stored, err := c.insert(ctx, batch)
 	if errors.Is(err, errReroute) {
-		if batch = c.returnForReroute(batch); len(batch) > 0 {
+		batch = c.returnForReroute(batch)
+		if len(batch) > 0 {
 			c.flush(ctx, batch)
 		}
 		return
@@ -243,7 +247,7 @@ func (c *committer) flush(ctx context.Context, batch []*submission) {
 	for _, s := range batch {
 		s.err = err
 		for i := range s.stored {
-			fresh = fresh || !s.stored[i].Duplicate && slices.ContainsFunc(s.messages[i].Routes, unclaimed)
+			fresh = fresh || (!s.stored[i].Duplicate && slices.ContainsFunc(s.messages[i].Routes, unclaimed))
 		}
 	}
 	// Wake the processors before the submitters. On a busy machine, handlers would otherwise be called only after the

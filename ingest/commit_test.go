@@ -208,7 +208,7 @@ func TestBatchBesideAnother(t *testing.T) {
 					})
 					synctest.Wait()
 				}
-				if beside := len(store.started) == 2; beside != test.beside || beside && len(store.started[1]) != test.second {
+				if beside := len(store.started) == 2; beside != test.beside || (beside && len(store.started[1]) != test.second) {
 					t.Errorf("under way at once: %v", store.started)
 				}
 				close(store.hold) // waiting messages must be committed without another one arriving
@@ -254,7 +254,8 @@ func TestStaleSnapshotIsRoutedAgain(t *testing.T) {
 	}
 
 	// The new snapshot can't be read from the database. That is a server error, not a duplicate.
-	snapshots.current, snapshots.refresh = before, nil
+	snapshots.current = before
+	snapshots.refresh = nil
 	if a := submitAll(t, newTestCommitter(store, snapshots), store, messagesOf("m"))[0]; !errors.Is(a.err,
 		inbox.ErrUnavailable) {
 		t.Errorf("got %+v, %v, want ErrUnavailable", a.stored, a.err)

@@ -37,6 +37,6 @@ func itemType(contentType string, decoded bool) string {
 // order.
 func isUTF16(charset string) bool {
 	charset = strings.ToLower(charset)
-	return strings.Contains(charset, "16") && strings.Contains(charset, "utf") ||
+	return (strings.Contains(charset, "16") && strings.Contains(charset, "utf")) ||
 		strings.Contains(charset, "unicode") || strings.Contains(charset, "ucs-2")
 }

@@ -85,11 +85,14 @@ func (w *withDatabase) post(t *testing.T, want int, events string) {
 	t.Helper()
 	for text := range strings.FieldsSeq(events) {
 		header, body := event(text)
-		r, answer := httptest.NewRequest(http.MethodPost, "/in/x", strings.NewReader(string(body))), httptest.NewRecorder()
-		if r.Header = header; w.source.Provider == "veeqo" {
+		r := httptest.NewRequest(http.MethodPost, "/in/x", strings.NewReader(string(body)))
+		answer := httptest.NewRecorder()
+		r.Header = header
+		if w.source.Provider == "veeqo" {
 			r.URL.RawQuery = "token=" + testSecret
 		}
-		if w.router.ServeHTTP(answer, r); answer.Code != want {
+		w.router.ServeHTTP(answer, r)
+		if answer.Code != want {
 			t.Fatalf("%s got %d %s, want %d", text, answer.Code, answer.Body, want)
 		}
 	}

@@ -91,7 +91,7 @@ func (s *Server) storeApart(submitted *submission, onlyTypes bool, traffic *coun
 	apart := &submission{source: submitted.source, spooled: submitted.spooled}
 	var places []int
 	for i, row := range submitted.stored {
-		if !row.DifferentBody || onlyTypes && row.OtherType == messagetype.Same {
+		if !row.DifferentBody || (onlyTypes && row.OtherType == messagetype.Same) {
 			continue
 		}
 		if own, _, allowed := submitted.messages[i].Separate(row); allowed {

@@ -18,7 +18,8 @@ import (
 // can't tell whether it was. Forged requests aren't kept, because they would evict authentic ones.
 func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ingress) {
 	_, isTest := untraced(w).(*testAnswer)
-	arrivedAt, client := s.cfg.Clock(), clientAddress(r, s.cfg.TrustedProxies)
+	arrivedAt := s.cfg.Clock()
+	client := clientAddress(r, s.cfg.TrustedProxies)
 	if isTest || s.quarantine.isOff() || in.verifier == nil || r.Method != http.MethodPost ||
 		r.ContentLength > in.bodyLimit || in.admitPath(r) != "" || in.access.refuses(client, r.Header) != "" {
 		return
@@ -86,7 +87,8 @@ func (s *Server) identify(a *arrival) (position string, authentic bool) {
 // keeps the order of a sender's requests across instances. If the write fails, the request stays in the buffer.
 func (q *quarantine) writeNow(in *ingress, kept inbox.Quarantined, size int64, limit time.Duration) bool {
 	q.mu.Lock()
-	why, written := "", make(chan bool, 1)
+	why := ""
+	written := make(chan bool, 1)
 	switch {
 	case size > q.limits.Bytes:
 		why = "too_large"
@@ -94,7 +96,8 @@ func (q *quarantine) writeNow(in *ingress, kept inbox.Quarantined, size int64, l
 		why = "queue_full"
 	default:
 		q.waiting, q.waiters = append(q.waiting, kept), append(q.waiters, written)
-		q.weight, q.bytes = q.weight+size, q.bytes+size
+		q.weight = q.weight + size
+		q.bytes = q.bytes + size
 	}
 	q.mu.Unlock()
 	if why != "" {

@@ -16,7 +16,8 @@ func TestDisabledSourceKeepsAuthenticRequests(t *testing.T) {
 	w := newWithDatabase(t, "bitbucket", "{}")
 	w.set(t, "enabled", false)
 	const n = 2 * sampleBurst
-	events, forged := make([]string, n), make([]inbox.Quarantined, n)
+	events := make([]string, n)
+	forged := make([]inbox.Quarantined, n)
 	for i := range n {
 		events[i], forged[i] = fmt.Sprint("a:", i), inbox.Quarantined{SourceID: w.source.ID, RefusedFor: "no_signature"}
 	}

@@ -29,7 +29,8 @@ func (f *Fetched) Accept(
 	for i, event := range events {
 		m := newSubmission(source, event.Header, []providers.Item{*event.Item}).messages[0]
 		// The webhook has other bytes than the list. Without a hash, it is a plain duplicate if it still arrives.
-		m.Headers, m.BodyHash = m.Headers.WithFetched(host, check), [16]byte{}
+		m.Headers = m.Headers.WithFetched(host, check)
+		m.BodyHash = [16]byte{}
 		all.messages[i] = m
 	}
 	for range maxReroutes {

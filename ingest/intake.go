@@ -118,7 +118,8 @@ func (i *intake) reserveMore(n, size int64) bool {
 // wait waits until n bytes are reserved or reserveTimeout has passed. The caller must lock i.mu. wait unlocks it while
 // it blocks.
 func (i *intake) wait(n, size int64) bool {
-	w, began := &waiter{n, size, make(chan struct{})}, time.Now()
+	w := &waiter{n, size, make(chan struct{})}
+	began := time.Now()
 	element := i.addWaiter(w)
 	i.grantWaiters() // memory may have been released before this waiter was visible in queued
 	giveUp := time.NewTimer(reserveTimeout)
@@ -164,7 +165,8 @@ func (i *intake) addWaiter(w *waiter) *list.Element {
 // grantWaiters reserves memory for every waiter that fits. The caller must lock i.mu.
 func (i *intake) grantWaiters() {
 	for element := i.waiting.Front(); element != nil; {
-		next, w := element.Next(), element.Value.(*waiter)
+		next := element.Next()
+		w := element.Value.(*waiter)
 		if i.tryReserve(w.bytes) {
 			i.removeWaiter(element)
 			close(w.granted)
@@ -222,7 +224,8 @@ func (i *intake) startUpload(reserved int64, abort func()) *upload {
 }
 
 func (i *intake) addUpload(up *upload) {
-	up.progressAt, up.received = time.Now(), 0
+	up.progressAt = time.Now()
+	up.received = 0
 	up.element = i.uploads.PushBack(up)
 }
 
@@ -233,13 +236,15 @@ func (i *intake) removeUpload(up *upload) {
 
 // progress notes that n more bytes have arrived.
 func (u *upload) progress(n int) {
-	if u.received += int64(n); u.received < minUploadBytes {
+	u.received += int64(n)
+	if u.received < minUploadBytes {
 		return
 	}
 	u.received = 0
 	u.intake.mu.Lock()
 	defer u.intake.mu.Unlock()
-	if u.progressAt = time.Now(); u.element != nil {
+	u.progressAt = time.Now()
+	if u.element != nil {
 		u.intake.uploads.MoveToBack(u.element)
 	}
 }

@@ -69,7 +69,8 @@ func TestRoomIsWaitedFor(t *testing.T) {
 			t.Errorf("room that was given back after a second was taken after %s", time.Since(began))
 		}
 		i.release(90) // all
-		one, other := i.startUpload(0, func() {}), i.startUpload(0, func() {})
+		one := i.startUpload(0, func() {})
+		other := i.startUpload(0, func() {})
 		if !one.grow(50) || !other.grow(50) {
 			t.Fatal("there is room for two")
 		}
@@ -78,7 +79,8 @@ func TestRoomIsWaitedFor(t *testing.T) {
 		for n, up := range []*upload{one, other} {
 			wg.Go(func() {
 				time.Sleep(time.Duration(n) * time.Millisecond)
-				if grown[n] = up.grow(50); !grown[n] && up.done() == nil {
+				grown[n] = up.grow(50)
+				if !grown[n] && up.done() == nil {
 					i.release(50) // as its reader does
 				}
 			})

@@ -80,10 +80,12 @@ func (l *largeSubmissions) join(s *submission) (first *submission, again bool) {
 		hash.Write(m.BodyHash[:])
 	}
 	key := [sha256.Size]byte(hash.Sum(nil))
-	s.done, s.err = make(chan struct{}), nil
+	s.done = make(chan struct{})
+	s.err = nil
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if first = l.byHash[key]; first != nil {
+	first = l.byHash[key]
+	if first != nil {
 		close(s.done) // s itself will not be committed
 		return first, true
 	}
@@ -101,7 +103,8 @@ func (l *largeSubmissions) keep(s *submission) {
 	if slices.Contains(l.timedOut, s) || !slices.Contains(slices.Collect(maps.Values(l.byHash)), s) {
 		return
 	}
-	if l.timedOut = append(l.timedOut, s); len(l.timedOut) > maxTimedOut {
+	l.timedOut = append(l.timedOut, s)
+	if len(l.timedOut) > maxTimedOut {
 		l.drop(l.timedOut[0])
 	}
 }
@@ -138,7 +141,8 @@ func (c *committer) commitParts(s *submission) error {
 // nextPart returns the next messages that are not stored yet, up to the limits of a batch.
 func (c *committer) nextPart(s *submission) *submission {
 	rest := s.messages[len(s.stored):]
-	n, bytes := 1, len(rest[0].Body)
+	n := 1
+	bytes := len(rest[0].Body)
 	for n < min(len(rest), c.cfg.BatchRows) && bytes+len(rest[n].Body) <= c.cfg.BatchBytes {
 		bytes += len(rest[n].Body)
 		n++
@@ -150,7 +154,8 @@ func (c *committer) nextPart(s *submission) *submission {
 // is in flight at a time.
 func (c *committer) commitPart(part *submission) error {
 	for range maxReroutes {
-		part.done, part.err = make(chan struct{}), nil
+		part.done = make(chan struct{})
+		part.err = nil
 		c.largePartSlot <- struct{}{}
 		c.flush(context.Background(), []*submission{part})
 		<-c.largePartSlot

@@ -24,7 +24,8 @@ func (u *slowUpload) Read(p []byte) (int, error) {
 		u.atOnce -= n
 		return n, nil
 	}
-	if time.Sleep(stallTimeout / 5); u.aborted.Load() {
+	time.Sleep(stallTimeout / 5)
+	if u.aborted.Load() {
 		return 0, os.ErrDeadlineExceeded
 	}
 	return min(len(p), minUploadBytes), nil
@@ -67,7 +68,8 @@ func TestWebhooksAreReadBesideLargeUploads(t *testing.T) {
 					time.Sleep(300 * time.Millisecond)
 				}
 			}
-			if forgers.Wait(); s.intake.used.Load() != 0 || s.intake.aborting != 0 {
+			forgers.Wait()
+			if s.intake.used.Load() != 0 || s.intake.aborting != 0 {
 				t.Errorf("%d bytes stay reserved, and %d are being aborted", s.intake.used.Load(), s.intake.aborting)
 			}
 		})

@@ -13,7 +13,9 @@ import (
 // newSubmission creates a message for each item of a request.
 func newSubmission(source *inbox.Source, header http.Header, items []providers.Item) *submission {
 	s := &submission{source: source, messages: make([]inbox.Message, len(items))}
-	secret, contentType, decoded := verifiedBy(source, items), header.Get("Content-Type"), items[0].Decoded
+	secret := verifiedBy(source, items)
+	contentType := header.Get("Content-Type")
+	decoded := items[0].Decoded
 	if items[0].Part {
 		contentType = itemType(contentType, decoded)
 	}
@@ -27,7 +29,9 @@ func newSubmission(source *inbox.Source, header http.Header, items []providers.I
 		shared := &sharedHeaders[btoi(item.Derived)][btoi(item.Secret < 0)]
 		if *shared == nil {
 			notes := inbox.Notes{ContentType: contentType, Derived: item.Derived, Envelope: item.Envelope}
-			notes.Path, notes.Query, notes.QueryHash = item.KeptPath, item.Query, item.QueryHash
+			notes.Path = item.KeptPath
+			notes.Query = item.Query
+			notes.QueryHash = item.QueryHash
 			if item.Secret >= 0 { // a request may contain both signed and unsigned items
 				notes.SecretID = secret
 			}

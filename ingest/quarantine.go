@@ -178,7 +178,9 @@ func (q *quarantine) run(ctx context.Context) {
 	}
 	ticker := time.NewTicker(storeInterval)
 	defer ticker.Stop()
-	touched, trimmed, wake := make(map[int64]bool), time.Time{}, q.wake
+	touched := make(map[int64]bool)
+	trimmed := time.Time{}
+	wake := q.wake
 	for done := false; !done; {
 		select {
 		case <-ctx.Done():
@@ -186,11 +188,12 @@ func (q *quarantine) run(ctx context.Context) {
 		case <-ticker.C:
 		case <-wake:
 		}
-		if wake = q.wake; !q.flush(context.WithoutCancel(ctx), touched) {
+		wake = q.wake
+		if !q.flush(context.WithoutCancel(ctx), touched) {
 			wake = nil // don't send the whole buffer again for each request
 		}
 		q.different.flush(context.WithoutCancel(ctx), q.store, touched)
-		if since := time.Since(trimmed); !done && (since >= expireInterval || len(touched) > 0 && since >= trimInterval) {
+		if since := time.Since(trimmed); !done && (since >= expireInterval || (len(touched) > 0 && since >= trimInterval)) {
 			trimmed = time.Now()
 			q.trim(ctx, touched)
 		}
@@ -202,7 +205,9 @@ func (q *quarantine) run(ctx context.Context) {
 func (q *quarantine) flush(ctx context.Context, touched map[int64]bool) bool {
 	q.mu.Lock()
 	batch, weight, waiters := q.waiting, q.weight, q.waiters
-	q.waiting, q.weight, q.waiters = nil, 0, nil
+	q.waiting = nil
+	q.weight = 0
+	q.waiters = nil
 	q.mu.Unlock()
 	if len(batch) == 0 {
 		return true
@@ -243,7 +248,8 @@ func (q *quarantine) trim(ctx context.Context, touched map[int64]bool) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	err := q.store.TrimQuarantine(ctx, sources, q.limits)
-	if periodic.Record(ctx, "quarantine_trim", err); err == nil {
+	periodic.Record(ctx, "quarantine_trim", err)
+	if err == nil {
 		clear(touched)
 	}
 }
@@ -282,7 +288,8 @@ func maskQuery(query string, stored ...string) string {
 	for _, p := range inbox.ParseQuery(query) {
 		switch name, _, named := strings.Cut(p.Raw, "="); {
 		case len(stored) > 0 && stored[0] == p.Raw:
-			parts, stored = append(parts, p.Raw), stored[1:]
+			parts = append(parts, p.Raw)
+			stored = stored[1:]
 		case named:
 			parts = append(parts, name+"=***")
 		default:

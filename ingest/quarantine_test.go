@@ -83,7 +83,8 @@ func newTestIngress(t *testing.T) *ingress {
 func TestQuarantineOfAFlood(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fakeQuarantine{}
-		q, in := newTestQuarantine(f), newTestIngress(t)
+		q := newTestQuarantine(f)
+		in := newTestIngress(t)
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
 		go func() {
@@ -118,7 +119,8 @@ func TestQuarantineOfAFlood(t *testing.T) {
 func TestQuarantineWithoutDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fakeQuarantine{fail: inbox.ErrUnavailable}
-		q, in := newTestQuarantine(f), newTestIngress(t)
+		q := newTestQuarantine(f)
+		in := newTestIngress(t)
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
 		go func() {
@@ -165,7 +167,8 @@ func TestHead(t *testing.T) {
 		t.Errorf("parseRequest = %+v", got)
 	}
 	f := &fakeQuarantine{}
-	q, in := newTestQuarantine(f), newTestIngress(t)
+	q := newTestQuarantine(f)
+	in := newTestIngress(t)
 	in.signature = "x-proof"
 	q.add(in, request, netip.Addr{}, "r")
 	want := "Authorization: ***\r\nX-Hub-Signature: ***\r\nX-Odd: \xff: \x00\r\nX-Proof: ***\r\nX-Two: a\r\nX-Two: \r\n"
@@ -203,7 +206,8 @@ func TestUnknownKeysAreKept(t *testing.T) {
 // requests. That hour doesn't count as waiting time.
 func TestQuarantineByTheClockOfRequests(t *testing.T) {
 	f := &fakeQuarantine{}
-	q, in := newTestQuarantine(f), newTestIngress(t)
+	q := newTestQuarantine(f)
+	in := newTestIngress(t)
 	q.clock = func() time.Time { return time.Now().Add(time.Hour) }
 	q.add(in, &providers.Request{Now: q.clock()}, netip.Addr{}, "r")
 	q.flush(t.Context(), make(map[int64]bool))

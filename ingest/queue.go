@@ -102,7 +102,8 @@ func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
 				}
 				q := &all[i]
 				items, err := in.verifier.Verify(q.request)
-				if q.err = err; err == nil {
+				q.err = err
+				if err == nil {
 					s := newSubmission(in.source, q.request.Header, items)
 					s.keepOriginal(q.original, q.request.Body, items)
 					q.messages = s.messages

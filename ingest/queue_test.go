@@ -63,7 +63,8 @@ func TestTake(t *testing.T) {
 	if err := server.Take(t.Context(), source, batch); !errors.Is(err, inbox.ErrUnavailable) || len(kept.kept) > 0 {
 		t.Fatalf("without an inbox Take = %v and holds %d messages, which it would do with each try", err, len(kept.kept))
 	}
-	away, kept.fail = false, inbox.ErrUnavailable
+	away = false
+	kept.fail = inbox.ErrUnavailable
 	if err := server.Take(t.Context(), source, batch); !errors.Is(err, inbox.ErrUnavailable) {
 		t.Fatalf("without a quarantine Take = %v, and the queue would forget a message", err)
 	}

@@ -82,7 +82,8 @@ func (c *Recheck) Run(
 		}
 		v, err := c.verify(ctx, by, q.ID, dryRun)
 		if errors.Is(err, inbox.ErrNotFound) {
-			v, err = inbox.Verification{Quarantined: q, Refused: goneMeanwhile}, nil
+			v = inbox.Verification{Quarantined: q, Refused: goneMeanwhile}
+			err = nil
 		}
 		if err != nil {
 			return verified, err
@@ -107,7 +108,8 @@ func (c *Recheck) verify(ctx context.Context, by inbox.Actor, id int64, dryRun b
 	for range maxReroutes {
 		snapshot := c.Snapshots.Current()
 		var s *submission
-		if s, v.Refused, v.RefusedDetail = c.read(snapshot, q, dryRun); v.Refused != "" || dryRun {
+		s, v.Refused, v.RefusedDetail = c.read(snapshot, q, dryRun)
+		if v.Refused != "" || dryRun {
 			return v, nil
 		}
 		s.route(snapshot)

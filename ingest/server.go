@@ -121,9 +121,12 @@ func (cfg *Config) setDefaults() {
 	if cfg.Clock == nil {
 		cfg.Clock = time.Now
 	}
-	cfg.BodyLimit, cfg.IntakeBytes = cmp.Or(cfg.BodyLimit, defaultBodyLimit), cmp.Or(cfg.IntakeBytes, 64<<20)
-	cfg.IntakeCount, cfg.Flushers = cmp.Or(cfg.IntakeCount, 4096), cmp.Or(cfg.Flushers, 2)
-	cfg.BatchRows, cfg.BatchBytes = cmp.Or(cfg.BatchRows, 256), cmp.Or(cfg.BatchBytes, 1<<20)
+	cfg.BodyLimit = cmp.Or(cfg.BodyLimit, defaultBodyLimit)
+	cfg.IntakeBytes = cmp.Or(cfg.IntakeBytes, 64<<20)
+	cfg.IntakeCount = cmp.Or(cfg.IntakeCount, 4096)
+	cfg.Flushers = cmp.Or(cfg.Flushers, 2)
+	cfg.BatchRows = cmp.Or(cfg.BatchRows, 256)
+	cfg.BatchBytes = cmp.Or(cfg.BatchBytes, 1<<20)
 	cfg.CommitTimeout = cmp.Or(cfg.CommitTimeout, 5*time.Second)
 }
 
@@ -159,7 +162,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.serveTraced(w, r)
 		return
 	}
-	arrivedAt, snapshot := s.cfg.Clock(), s.cfg.Snapshots.Current()
+	arrivedAt := s.cfg.Clock()
+	snapshot := s.cfg.Snapshots.Current()
 	in := s.find(w, r, snapshot)
 	if in == nil {
 		return

@@ -142,7 +142,8 @@ func TestDeadlineOfSlowSenders(t *testing.T) {
 		if w.Code != http.StatusOK {
 			t.Errorf("%d, want 200", w.Code)
 		}
-		registry, took := prometheus.NewRegistry(), httptest.NewRecorder()
+		registry := prometheus.NewRegistry()
+		took := httptest.NewRecorder()
 		registry.MustRegister(server.metrics.latency)
 		promhttp.HandlerFor(registry, promhttp.HandlerOpts{}).ServeHTTP(took, httptest.NewRequest(http.MethodGet, "/", nil))
 		if !strings.Contains(took.Body.String(), "_sum 0\n") {

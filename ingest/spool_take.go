@@ -53,7 +53,7 @@ func (s *Server) takeSpooled(ctx context.Context, requests []*spool.Request) err
 
 // whyHeld returns why a request must wait for an operator, or "". in is the source that now has its name.
 func whyHeld(r *spool.Request, in *ingress, now time.Time) spool.Reason {
-	if in == nil || !in.source.TakesRequests() || in.source.ID != r.SourceID && !r.Accepted {
+	if in == nil || !in.source.TakesRequests() || (in.source.ID != r.SourceID && !r.Accepted) {
 		return spool.SourceDeleted
 	}
 	if in.source.SecretFault != "" && in.source.UpdatedAt.Equal(r.SourceUpdatedAt) {
@@ -120,9 +120,12 @@ func (s *Server) nextSpooled(all []taken) []taken {
 		source int64
 		key    string
 	}
-	rows, bytes, uncertain := 0, 0, make(map[lane]bool)
+	rows := 0
+	bytes := 0
+	uncertain := make(map[lane]bool)
 	for n, t := range all {
-		rows, bytes = rows+len(t.messages), bytes+t.bytes
+		rows = rows + len(t.messages)
+		bytes = bytes + t.bytes
 		follows := slices.ContainsFunc(t.messages, func(m inbox.Message) bool {
 			return uncertain[lane{m.SourceID, m.OrderingKey}]
 		})

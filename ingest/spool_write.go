@@ -27,10 +27,10 @@ func (s *Server) commitOrSpool(
 		left     = func() time.Duration { return time.Until(answerBy) }
 		ordered  = routed == nil && submitted.isOrdered()
 	)
-	if routed != nil || s.prefersSpool(a, submitted) || ordered && sp.MayOvertake(left()) {
+	if routed != nil || s.prefersSpool(a, submitted) || (ordered && sp.MayOvertake(left())) {
 		err := s.spool(r, a, left()*9/10) // a commit is unlikely to work, or may break the order
 		// A full spool gets room as soon as the database works, so order is worth a refusal. A broken one may stay so.
-		if err == nil || routed != nil || ordered && errors.Is(err, spool.ErrFull) {
+		if err == nil || routed != nil || (ordered && errors.Is(err, spool.ErrFull)) {
 			return err == nil, err
 		}
 		if commitErr := s.commit(r, a, submitted, left()); commitErr != nil {
@@ -64,7 +64,7 @@ func (s *Server) commitOrSpool(
 func (s *Server) prefersSpool(a *arrival, submitted *submission) bool {
 	crowded := s.intake.used.Load()-a.reserved > s.intake.limit/2
 	return submitted.version == spool.CopyVersion ||
-		(crowded || s.cfg.Spool.DatabaseDown()) && s.cfg.Spool.Unusable() == nil
+		((crowded || s.cfg.Spool.DatabaseDown()) && s.cfg.Spool.Unusable() == nil)
 }
 
 func (s *submission) isOrdered() bool {

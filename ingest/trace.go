@@ -86,7 +86,8 @@ func (s *Server) traceQueued(source *inbox.Source, batch []queued, messages []in
 	for _, q := range batch {
 		n := len(q.messages)
 		receipt := s.startFetched(source, from, senderOf(q.request.Header), len(q.request.Body))
-		all, messages = append(all, fetchSpans{s, receipt, s.startCommit(receipt, messages[:n]), n}), messages[n:]
+		all = append(all, fetchSpans{s, receipt, s.startCommit(receipt, messages[:n]), n})
+		messages = messages[n:]
 	}
 	return all
 }

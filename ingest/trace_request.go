@@ -94,7 +94,8 @@ func (t *requestTrace) start(authentic bool) {
 	if t.receipt != nil {
 		return
 	}
-	ctx, sender := context.Background(), senderOf(t.request.Header)
+	ctx := context.Background()
+	sender := senderOf(t.request.Header)
 	if authentic {
 		origin := spans.Stranger
 		if slices.Contains(t.server.cfg.TrustedTraces, t.source) {
@@ -121,7 +122,8 @@ func (t *requestTrace) route() string {
 // source's name, because all of these can hold secrets.
 func (t *requestTrace) describe() {
 	r, route, status := t.request, t.route(), cmp.Or(t.status, http.StatusOK)
-	scheme, path := "http", inbox.SourcePath(cmp.Or(t.source, spans.Redacted))
+	scheme := "http"
+	path := inbox.SourcePath(cmp.Or(t.source, spans.Redacted))
 	if r.TLS != nil {
 		scheme = "https"
 	}

@@ -55,7 +55,9 @@ func newTracedServer(t *testing.T) *tracedServer {
 		if err != nil {
 			t.Fatal(err)
 		}
-		source.ID, source.Name, source.Enabled = int64(i+2), name, true
+		source.ID = int64(i + 2)
+		source.Name = name
+		source.Enabled = true
 		sources = append(sources, source)
 	}
 	snapshot := &inbox.Snapshot{Version: 1, Sources: sources}
@@ -139,7 +141,8 @@ func TestRequestSpans(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			s, router := newTracedServer(t), chi.NewRouter()
+			s := newTracedServer(t)
+			router := chi.NewRouter()
 			s.failure = tt.failure
 			mount(router, s.Server)
 			r := httptest.NewRequest(tt.method, tt.path, strings.NewReader(`{"id": "SECRET"}`))

@@ -47,7 +47,7 @@ func (s *Server) countPath(r *http.Request, reason string) {
 	s.pathCounter.count(pathCount{
 		pathReason: pathReason{s.shownPath(pathSegments(r)), reason},
 		// A handshake may be a GET without a body, but its path starts with /in/.
-		webhook: strings.HasPrefix(r.URL.Path, "/in/") || r.ContentLength != 0 && r.Method != http.MethodGet,
+		webhook: strings.HasPrefix(r.URL.Path, "/in/") || (r.ContentLength != 0 && r.Method != http.MethodGet),
 		method:  r.Method, client: client, userAgent: r.UserAgent(),
 	})
 }
@@ -72,7 +72,7 @@ func (s *Server) shownPath(parts []string) string {
 			text = part
 		}
 		registered := sources[strings.ToLower(text)] != nil
-		if registered || i > 0 && strings.EqualFold(parts[i-1], "in") {
+		if registered || (i > 0 && strings.EqualFold(parts[i-1], "in")) {
 			end = i + 1
 		}
 		shown.WriteByte('/')
@@ -109,7 +109,7 @@ func mayBeToken(part string, sources map[string]*ingress) bool {
 			continue
 		}
 		rest, ok := strings.CutPrefix(part, name)
-		if containsHash(in.access.tokens, hash) || ok && matchesAny(in.access.tokens, rest) {
+		if containsHash(in.access.tokens, hash) || (ok && matchesAny(in.access.tokens, rest)) {
 			return true
 		}
 	}

@@ -65,7 +65,8 @@ func newPathCounter(store UnregisteredStore, snapshots Snapshots, log zerolog.Lo
 
 // count adds one request to the buffer.
 func (s *pathCounter) count(request pathCount) {
-	request.requests, request.first = 1, time.Now()
+	request.requests = 1
+	request.first = time.Now()
 	request.last = request.first
 	request.network = networkOf(request.client)
 	if len(request.userAgent) > maxAgent {
@@ -108,7 +109,8 @@ func (s *pathCounter) add(added *pathCount) {
 	sum.network, sum.clientPaths = known.network, known.clientPaths // the path stays charged to its first network
 	sum.requests = known.requests + added.requests
 	sum.webhook = known.webhook || added.webhook
-	if sum.first = known.first; added.first.Before(known.first) {
+	sum.first = known.first
+	if added.first.Before(known.first) {
 		sum.first = added.first
 	}
 	*known = sum
@@ -133,7 +135,8 @@ func (s *pathCounter) makeRoom(added *pathCount) bool {
 		return false
 	}
 	delete(s.waiting, out.pathReason)
-	if *out.clientPaths--; *out.clientPaths == 0 {
+	*out.clientPaths--
+	if *out.clientPaths == 0 {
 		delete(s.clients, out.network)
 	}
 	return true

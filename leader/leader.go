@@ -152,7 +152,8 @@ func (l *Leader) stop() {
 	if l.stopTasks != nil {
 		l.stopTasks()
 	}
-	l.stopTasks, l.ahead = nil, 0
+	l.stopTasks = nil
+	l.ahead = 0
 	l.reclaimer.Interrupted()
 }
 

@@ -113,7 +113,10 @@ func (m *Monitor) record(
 		before := vitals.Records[a.Subject]
 		delete(vitals.Records, a.Subject)
 		after := before
-		after.Subject, after.State, after.Since, after.Wait = a.Subject, a.State, a.Since, a.Wait
+		after.Subject = a.Subject
+		after.State = a.State
+		after.Since = a.Since
+		after.Wait = a.Wait
 		notices := dueNotices(&after, a, before.State == inbox.HealthIdle, vitals.At)
 		if hasSubscriber && len(notices) > 0 {
 			errs = append(errs, m.announce(telling, &after, a, notices))
@@ -138,7 +141,8 @@ func (m *Monitor) announce(
 			return err
 		}
 	}
-	r.Announced, r.ChangedAt = alarmOf(a), time.Time{}
+	r.Announced = alarmOf(a)
+	r.ChangedAt = time.Time{}
 	return nil
 }
 

@@ -36,11 +36,11 @@ func isUnrouted(f inbox.Finding) bool { return f.Kind == inbox.FindingUnrouted }
 func dueNotices(r *inbox.HealthRecord, a *inbox.Assessment, wasIdle bool, now time.Time) (notices []inbox.Notice) {
 	alarm := alarmOf(a)
 	// Pausing is not a recovery. Neither is discarding a handler's failed deliveries, which makes it idle.
-	inactive := a.State == inbox.HealthPaused || a.State == inbox.HealthIdle && a.HandlerID != 0
+	inactive := a.State == inbox.HealthPaused || (a.State == inbox.HealthIdle && a.HandlerID != 0)
 	// If it fails after it was idle, that is another problem, although no recovery was announced in between.
 	again := alarm != "" && alarm == r.Announced && a.HandlerID != 0 &&
-		(wasIdle || !r.ChangedAt.IsZero() && r.ChangedAt.Equal(a.Since))
-	if alarm == r.Announced && !again || inactive {
+		(wasIdle || (!r.ChangedAt.IsZero() && r.ChangedAt.Equal(a.Since)))
+	if (alarm == r.Announced && !again) || inactive {
 		r.ChangedAt = time.Time{}
 		return nil
 	}
@@ -54,13 +54,18 @@ func dueNotices(r *inbox.HealthRecord, a *inbox.Assessment, wasIdle bool, now ti
 	if now.Sub(r.ChangedAt) < lasts {
 		return nil
 	}
-	noun, recovery, template := "source", inbox.NoticeSourceRecovered, inbox.Notice{Source: a.Name}
+	noun := "source"
+	recovery := inbox.NoticeSourceRecovered
+	template := inbox.Notice{Source: a.Name}
 	if a.HandlerID != 0 {
-		noun, recovery, template = "handler", inbox.NoticeHandlerRecovered, inbox.Notice{Handler: a.Name}
+		noun = "handler"
+		recovery = inbox.NoticeHandlerRecovered
+		template = inbox.Notice{Handler: a.Name}
 	}
 	add := func(t inbox.NoticeType, text string) {
 		template.ID = fmt.Sprintf("%s/%d/%d", t, max(a.SourceID, a.HandlerID), r.ChangedAt.UnixMicro())
-		template.Type, template.Text = t, text
+		template.Type = t
+		template.Text = text
 		notices = append(notices, template)
 	}
 	if recovered {

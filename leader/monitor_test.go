@@ -88,8 +88,12 @@ func (m *monitored) run(t *testing.T) {
 		Store: m, Snapshots: m, Leading: func() bool { return true }, Registerer: m.registry,
 		Assess: func(_ *inbox.Snapshot, v *inbox.Vitals) []inbox.Assessment {
 			a := inbox.Assessment{Subject: inbox.Subject{HandlerID: books.ID}, Name: books.Name}
-			_ = m.do("", func() { a.State, a.Findings = m.state, make([]inbox.Finding, 2) })
-			if a.Since = v.At; v.Records[a.Subject].State == a.State {
+			_ = m.do("", func() {
+				a.State = m.state
+				a.Findings = make([]inbox.Finding, 2)
+			})
+			a.Since = v.At
+			if v.Records[a.Subject].State == a.State {
 				a.Since = v.Records[a.Subject].Since
 			}
 			_ = m.do("", func() { m.unroutedError = v.UnroutedError })

@@ -150,7 +150,8 @@ func (r *Retention) days(ctx context.Context) error {
 			if day.Table == inbox.MessageTable && held.IsZero() {
 				held = day.Day
 			}
-			failed, err = append(failed, err), nil
+			failed = append(failed, err)
+			err = nil
 		}
 	}
 	return errors.Join(failed...)

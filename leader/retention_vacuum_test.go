@@ -211,7 +211,10 @@ func TestRetentionArchivesFirst(t *testing.T) {
 			exports int
 			removed []string
 		}{{f.full, "m1", "archive", 0, nil}, {nil, "m1", "read", 1, nil}, {nil, "", "", 1, []string{"m1[7]", "o1[7]"}}} {
-			f.change(func() { f.full, f.busy = hour.full, hour.busy })
+			f.change(func() {
+				f.full = hour.full
+				f.busy = hour.busy
+			})
 			time.Sleep(time.Hour)
 			synctest.Wait()
 			if f.exports != hour.exports || !slices.Equal(f.removed, hour.removed) {

@@ -23,7 +23,8 @@ func (l *Leader) retryEarly(ctx context.Context) (wait time.Duration, failed err
 			continue
 		}
 		n, err := store.RetryEarly(ctx, h.ID, earlyPage)
-		if failed = errors.Join(failed, err); n >= earlyPage {
+		failed = errors.Join(failed, err)
+		if n >= earlyPage {
 			wait = leaderTurn
 		}
 	}

@@ -30,7 +30,8 @@ func (f *slowSecond) RetryEarly(ctx context.Context, handler int64, _ int) (int,
 func TestASlowHandlerStarvesNoOther(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f, snapshot := &slowSecond{}, &inbox.Snapshot{}
+		f := &slowSecond{}
+		snapshot := &inbox.Snapshot{}
 		for id := range int64(4) {
 			h := &inbox.Handler{ID: id + 1}
 			h.PassRejected = true

@@ -111,7 +111,8 @@ func TestMySQLFailedWriteLeavesNoEvent(t *testing.T) {
 	t.Parallel()
 	eachMySQL(t, func(t *testing.T, db *mysqltest.DB) {
 		e := outbox.Event{BizKey: "17"}
-		first, second := begin(t, db.DB), begin(t, db.DB)
+		first := begin(t, db.DB)
+		second := begin(t, db.DB)
 		if err := outbox.WriteMySQL(t.Context(), first, e); err != nil {
 			t.Fatal(err)
 		}

@@ -47,7 +47,8 @@ func TestWriteMySQL(t *testing.T) {
 	t.Parallel()
 	eachMySQL(t, func(t *testing.T, db *mysqltest.DB) {
 		db.SetMaxIdleConns(0) // session settings must not carry over
-		ctx, later := t.Context(), time.Now().Add(time.Hour).Truncate(time.Microsecond)
+		ctx := t.Context()
+		later := time.Now().Add(time.Hour).Truncate(time.Microsecond)
 		full := outbox.Event{
 			Type: `order\'paid`, BizKey: "payment-1", OrderingKey: "Zoë 😀",
 			Headers: map[string]string{"X-Tenant": `"7"`}, ContentType: "text/plain",

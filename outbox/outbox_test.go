@@ -57,7 +57,8 @@ func both(t *testing.T, f func(t *testing.T, conn *pgx.Conn, tx any, commit, rol
 func TestWrite(t *testing.T) {
 	t.Parallel()
 	both(t, func(t *testing.T, conn *pgx.Conn, tx any, commit, _ func() error) {
-		ctx, out := t.Context(), outbox.In(`Shop "A"`)
+		ctx := t.Context()
+		out := outbox.In(`Shop "A"`)
 		if err := out.Migrate(ctx, tx); err != nil {
 			t.Fatal(err)
 		}
@@ -161,7 +162,9 @@ func TestQueue(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
-			ctx, conn, out := t.Context(), connect(t), outbox.In("shop")
+			ctx := t.Context()
+			conn := connect(t)
+			out := outbox.In("shop")
 			if err := pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { return out.Migrate(ctx, tx) }); err != nil {
 				t.Fatal(err)
 			}
@@ -179,7 +182,7 @@ func TestQueue(t *testing.T) {
 			}
 			batch.Queue(test.then)
 			err = tx.SendBatch(ctx, batch).Close()
-			if test.wantErr == nil && err != nil || test.wantErr != nil && !test.wantErr(err) {
+			if (test.wantErr == nil && err != nil) || (test.wantErr != nil && !test.wantErr(err)) {
 				t.Errorf("the batch ends with %v", err)
 			}
 
@@ -207,7 +210,8 @@ func TestQueue(t *testing.T) {
 // A batch that is sent outside a transaction runs as its own transaction.
 func TestQueueWithoutATransaction(t *testing.T) {
 	t.Parallel()
-	ctx, conn := t.Context(), connect(t)
+	ctx := t.Context()
+	conn := connect(t)
 	if _, err := conn.Exec(ctx, outbox.Schema); err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,8 @@ func numberPlaceholders(sql string) string {
 // e2e/services run the code around it.
 func TestRecipes(t *testing.T) {
 	t.Parallel()
-	ctx, conn := t.Context(), connect(t)
+	ctx := t.Context()
+	conn := connect(t)
 	if _, err := conn.Exec(ctx, outbox.Schema); err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +40,8 @@ func TestRecipes(t *testing.T) {
 	ran := make(map[string]int)
 	for _, block := range codeBlock.FindAllStringSubmatch(string(page), -1) {
 		for _, found := range recipe.FindAllStringSubmatch(block[2], -1) {
-			language, sql := block[1], strings.TrimRight(found[0], "\"`SQL")
+			language := block[1]
+			sql := strings.TrimRight(found[0], "\"`SQL")
 			sql = numberPlaceholders(sql)
 			ran[language]++
 			switch language {

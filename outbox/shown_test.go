@@ -69,7 +69,8 @@ func withBody(statement, body string) (_ string, args []any) {
 
 func TestShownStatementsKeepTheBody(t *testing.T) {
 	t.Parallel()
-	ctx, conn := t.Context(), connect(t)
+	ctx := t.Context()
+	conn := connect(t)
 	if _, err := conn.Exec(ctx, outbox.Schema); err != nil {
 		t.Fatal(err)
 	}

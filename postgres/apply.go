@@ -43,7 +43,8 @@ func (db *DB) Apply(ctx context.Context, work func(ApplyTx) error) error {
 		if _, err := tx.Exec(ctx, beginApply); err != nil {
 			return err
 		}
-		if failed = work(db.applyTx(tx)); failed != nil {
+		failed = work(db.applyTx(tx))
+		if failed != nil {
 			return failed
 		}
 		var sources, handlers bool

@@ -39,7 +39,8 @@ func (db *DB) DryRun(ctx context.Context, work func(*Draft) error) error {
 		if d.now, err = databaseTime(ctx, tx); err != nil {
 			return err
 		}
-		if failed = d.load(ctx); failed == nil {
+		failed = d.load(ctx)
+		if failed == nil {
 			failed = work(d)
 		}
 		return failed

@@ -59,7 +59,8 @@ func TestBizKey(t *testing.T) {
 
 	// The sources that share a scope share its keys.
 	m := f.Keyed("of the other shop", "order 1")
-	m.SourceID, m.BizScope = other, "shops"
+	m.SourceID = other
+	m.BizScope = "shops"
 	if stored := f.MustInsert(t, m)[0]; stored.DupOf == 0 || stored.DupOf == first.ID {
 		t.Errorf("in a shared scope: %+v, want a duplicate of the other source's", stored)
 	}

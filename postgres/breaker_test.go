@@ -28,7 +28,7 @@ func TestBreakersAreAnnouncedOnce(t *testing.T) {
 			open = append(open, inbox.OpenBreaker{HandlerID: f.HandlerID, Reason: reason, Told: opened[instance]})
 		}
 		closed, err := f.ReportBreakers(t.Context(), instance, open)
-		if err != nil || len(closed) > len(open) || len(open) > 0 && (len(closed) == 0) != wantOpen {
+		if err != nil || len(closed) > len(open) || (len(open) > 0 && (len(closed) == 0) != wantOpen) {
 			t.Fatalf("ReportBreakers of %s = %v, %v; want open %t", instance, closed, err, wantOpen)
 		}
 		opened[instance] = len(open) > len(closed)
@@ -74,7 +74,7 @@ func TestTrialsAreTaken(t *testing.T) {
 		for range 4 {
 			instances.Go(func() {
 				handlers, err := f.AllowTrials(t.Context(), map[int64]time.Duration{f.HandlerID: time.Minute})
-				if err != nil || len(handlers) > 0 && !slices.Equal(handlers, []int64{f.HandlerID}) {
+				if err != nil || (len(handlers) > 0 && !slices.Equal(handlers, []int64{f.HandlerID})) {
 					t.Errorf("AllowTrials = %v, %v", handlers, err)
 				}
 				allowed.Add(int64(len(handlers)))

@@ -19,7 +19,7 @@ var lastTime = time.Date(9999, time.December, 31, 23, 59, 59, 999_999_000, time.
 // clampTime returns t, or the nearest representable time. A time that is too early becomes the zero time.
 func clampTime(t pgtype.Timestamptz) time.Time {
 	switch {
-	case t.InfinityModifier == pgtype.Infinity || t.InfinityModifier == pgtype.Finite && t.Time.After(lastTime):
+	case t.InfinityModifier == pgtype.Infinity || (t.InfinityModifier == pgtype.Finite && t.Time.After(lastTime)):
 		return lastTime
 	case t.InfinityModifier == pgtype.NegativeInfinity || t.Time.Before(time.Time{}):
 		return time.Time{}

@@ -154,7 +154,8 @@ func TestCredentialsMayRefer(t *testing.T) {
 		t.Errorf("looked up %q", h.Credentials.Bearer.Reveal())
 	}
 	before := snapshots.Current()
-	if look(); snapshots.Current() != before {
+	look()
+	if snapshots.Current() != before {
 		t.Error("nothing has changed, and the snapshot has")
 	}
 	found["file:/token"] = "second"

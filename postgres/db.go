@@ -111,7 +111,8 @@ func Open(ctx context.Context, url string, size int, options ...Option) (*DB, er
 		logins.Note(err)
 		return err
 	}
-	cfg.ShouldPing, cfg.BeforeClose = db.server.shouldPing, db.server.closing
+	cfg.ShouldPing = db.server.shouldPing
+	cfg.BeforeClose = db.server.closing
 	cfg.PingTimeout = cmp.Or(cfg.PingTimeout, pingTimeout)
 	pool, err := pgxpool.NewWithConfig(ctx, cfg)
 	if err != nil {

@@ -243,7 +243,7 @@ func replayTargets(
 		}
 	}
 	for _, h := range registered {
-		if d, ok := deliveries[h.ID]; unrouted || ok && d.Status.Finished() && h.Admits(m.Source, m.MessageType) {
+		if d, ok := deliveries[h.ID]; unrouted || (ok && d.Status.Finished() && h.Admits(m.Source, m.MessageType)) {
 			targets = append(targets, h.ID)
 		}
 	}

@@ -102,7 +102,8 @@ func (db *DB) compare(ctx context.Context, conn pg.Conn, batch []inbox.Message, 
 	}
 	for _, f := range firsts {
 		if s := &stored[f.no]; !s.DifferentBody && f.hasOtherQuery(&batch[f.no]) {
-			s.DifferentBody, s.DifferentQuery = true, true
+			s.DifferentBody = true
+			s.DifferentQuery = true
 		}
 	}
 	if err := compareTypes(ctx, conn, batch, stored, firsts); err != nil {

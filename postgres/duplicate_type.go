@@ -63,7 +63,7 @@ func (t *storedType) compare(m *inbox.Message) (same, certain bool) {
 
 // verdictOnOtherType returns what happens to m if it differs from a stored message only in its type.
 func verdictOnOtherType(m *inbox.Message) messagetype.Verdict {
-	if r := m.TypeRule; r != nil && r.Trusted && (m.OwnMessage || r.HashesBody && m.Headers.IsDerived()) {
+	if r := m.TypeRule; r != nil && r.Trusted && (m.OwnMessage || (r.HashesBody && m.Headers.IsDerived())) {
 		return messagetype.Deliver
 	}
 	return messagetype.Quarantine
@@ -131,7 +131,8 @@ func (db *DB) separateOrdered(ctx context.Context, conn pg.Conn, batch []inbox.M
 	if len(batch) == 1 || !slices.ContainsFunc(batch, needsOrder) {
 		return nil
 	}
-	probes, stored := slices.Clone(batch), make([]inbox.Stored, len(batch))
+	probes := slices.Clone(batch)
+	stored := make([]inbox.Stored, len(batch))
 	for i := range batch {
 		stored[i].Duplicate = needsOrder(batch[i])
 	}

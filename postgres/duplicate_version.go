@@ -130,7 +130,8 @@ func refuseKnownVersions(ctx context.Context, tx pgx.Tx, p *params) error {
 	}
 	for _, no := range nos {
 		m, e := &batch[no], events[firstOf(&no)]
-		isRetry, firstIsGone := slices.Contains(e.messageIDs, m.MessageID), !slices.Contains(e.numbers, firstOf(&no))
+		isRetry := slices.Contains(e.messageIDs, m.MessageID)
+		firstIsGone := !slices.Contains(e.numbers, firstOf(&no))
 		if isRetry || firstIsGone {
 			continue
 		}

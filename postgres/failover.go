@@ -75,7 +75,10 @@ func (s *server) route(cfg *pgx.ConnConfig) {
 		_, address := pgconn.NetworkAddress(h.Host, h.Port)
 		return address == preferred.address || address == net.JoinHostPort(preferred.host, preferredPort)
 	})
-	cfg.Host, cfg.Port, cfg.TLSConfig, cfg.Fallbacks = hosts[0].Host, hosts[0].Port, hosts[0].TLSConfig, hosts[1:]
+	cfg.Host = hosts[0].Host
+	cfg.Port = hosts[0].Port
+	cfg.TLSConfig = hosts[0].TLSConfig
+	cfg.Fallbacks = hosts[1:]
 
 	hostOf := make(map[string]string) // by IP address; guarded by l.mu
 	lookup, dial := cfg.LookupFunc, cfg.DialFunc
@@ -93,7 +96,8 @@ func (s *server) route(cfg *pgx.ConnConfig) {
 	cfg.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
 		ip, _, _ := net.SplitHostPort(address)
 		l.mu.Lock()
-		l.last, l.reached = time.Now(), endpoint{hostOf[ip], address}
+		l.last = time.Now()
+		l.reached = endpoint{hostOf[ip], address}
 		l.first = cmp.Or(l.first, l.last)
 		l.mu.Unlock()
 		ctx, cancel := context.WithCancel(ctx)
@@ -151,7 +155,8 @@ func (s *server) trackPrimary(ctx context.Context, conn *pgx.Conn) error {
 
 // shouldPing checks a connection before use if it was idle, or if another connection has broken since its last check.
 func (s *server) shouldPing(_ context.Context, p pgxpool.ShouldPingParams) bool {
-	l, breaks := linkOf(p.Conn), s.breaks.Load()
+	l := linkOf(p.Conn)
+	breaks := s.breaks.Load()
 	doubtful := l.breaks != breaks
 	l.breaks = breaks
 	return doubtful || p.IdleDuration > pingIdle

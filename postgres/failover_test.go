@@ -50,7 +50,8 @@ SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND app
 // TestSilentServerHoldsNoConnection: a statement without a deadline ends when another primary has been found.
 func TestSilentServerHoldsNoConnection(t *testing.T) {
 	t.Parallel()
-	old, next := pgtest.Cluster(t, nil), pgtest.Cluster(t, nil)
+	old := pgtest.Cluster(t, nil)
+	next := pgtest.Cluster(t, nil)
 	lists, _ := poolsOfOneInstance(t, old.URL(""))
 	f := fixtureAt(t, old.URL(""))
 	holder, err := f.Pool.Begin(t.Context())

@@ -49,7 +49,8 @@ func takeFormerIDs(ctx context.Context, conn pg.Conn, batch []inbox.Message) err
 	}
 	for _, no := range nos {
 		if m := &batch[no]; m.FormerIDIsSecret {
-			m.FormerID, m.FormerIDIsSecret = "", false
+			m.FormerID = ""
+			m.FormerIDIsSecret = false
 		}
 	}
 	return nil

@@ -39,7 +39,8 @@ func TestFrozenInstanceLosesItsLocks(t *testing.T) {
 func TestAnInstanceFreezesWhileItSendsABody(t *testing.T) {
 	t.Parallel()
 	databaseURL := pgtest.New(t).URL
-	f, w := storetest.Open(t, databaseURL), &wire{}
+	f := storetest.Open(t, databaseURL)
+	w := &wire{}
 	db := w.open(t, databaseURL)
 	if _, err := db.Insert(t.Context(), f.Version, []inbox.Message{f.Ordered("first", "key")}); err != nil {
 		t.Fatal(err)

@@ -141,18 +141,22 @@ func (db *DB) changeHandler(
 		known, had, wasURL, wasLatestOnly := handler.SecretInfo, handler.Credentials, handler.URL, handler.LatestOnly
 		former := db.ResolveHandler(handler)
 		former.Sources = slices.Clone(handler.Sources)
-		if refused = edit(handler, now); refused != nil {
+		refused = edit(handler, now)
+		if refused != nil {
 			return refused
 		}
-		if refused = checkDeliveriesInReach(ctx, tx, by, handler.ID); refused != nil {
+		refused = checkDeliveriesInReach(ctx, tx, by, handler.ID)
+		if refused != nil {
 			return refused
 		}
 		var secrets []string
-		if secrets, refused = db.sealSecrets(handlerSecret, name, handler.Secrets, before); refused != nil {
+		secrets, refused = db.sealSecrets(handlerSecret, name, handler.Secrets, before)
+		if refused != nil {
 			return refused
 		}
 		var credentials *string
-		if credentials, refused = db.sealCredentials(handlerCredentials+name, handler.Credentials, had); refused != nil {
+		credentials, refused = db.sealCredentials(handlerCredentials+name, handler.Credentials, had)
+		if refused != nil {
 			return refused
 		}
 		if !handler.Paused {
@@ -170,7 +174,9 @@ func (db *DB) changeHandler(
 		}
 		handler.URL, handler.SecretURL = db.openURL(handlerURLs, name, url, handler.Credentials)
 		if handler.Pull {
-			url, handler.URL, handler.SecretURL = storedURL{text: pullURL}, "", ""
+			url = storedURL{text: pullURL}
+			handler.URL = ""
+			handler.SecretURL = ""
 		}
 		handler.SecretFault = db.handlerFault(handler)
 		args := handlerArgs(handler, secrets)
@@ -225,7 +231,8 @@ func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) er
 		if err != nil {
 			return err
 		}
-		if refused = checkDeliveriesInReach(ctx, tx, by, handler.ID); refused != nil {
+		refused = checkDeliveriesInReach(ctx, tx, by, handler.ID)
+		if refused != nil {
 			return refused
 		}
 		args := pgx.StrictNamedArgs{"id": handler.ID, "url": handler.URL} // already masked

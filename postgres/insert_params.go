@@ -117,7 +117,8 @@ type insertStatement struct {
 
 // newInsertStatement replaces each @name with a number and a type, such as $2::bigint[].
 func newInsertStatement(name, sql string) *insertStatement {
-	s, numbers := &insertStatement{name: name}, make(map[string]int)
+	s := &insertStatement{name: name}
+	numbers := make(map[string]int)
 	s.sql = regexp.MustCompile(`@\w+`).ReplaceAllStringFunc(sql, func(placeholder string) string {
 		parameter, known := insertParameters[placeholder[1:]]
 		if !known {
@@ -171,7 +172,9 @@ var paramsPool = sync.Pool{New: func() any { return new(params) }}
 // comes from the quarantine.
 func (db *DB) insertParams(version int64, batch []inbox.Message, quarantined *quarantine.Arrival) *params {
 	p := paramsPool.Get().(*params)
-	p.db, p.version, p.messages = db, version, batch
+	p.db = db
+	p.version = version
+	p.messages = batch
 	if quarantined != nil {
 		p.quarantined, p.reserved = true, quarantined.Numbers[:min(len(batch), len(quarantined.Numbers))]
 		p.arrivals = slices.Repeat([]time.Time{quarantined.ReceivedAt}, len(p.reserved))
@@ -182,7 +185,8 @@ func (db *DB) insertParams(version int64, batch []inbox.Message, quarantined *qu
 		p.versionCopies = db.versionCopies(batch)
 	}
 	for i := range batch {
-		m, no := &batch[i], int64(i+1)
+		m := &batch[i]
+		no := int64(i + 1)
 		for j := range m.Routes {
 			p.addRoute(m, batchRoute{Route: &m.Routes[j], no: no})
 		}
@@ -196,7 +200,8 @@ func (db *DB) insertParams(version int64, batch []inbox.Message, quarantined *qu
 }
 
 func (p *params) encodeFor(statement *insertStatement) {
-	p.statement, p.encoder = statement, encoder{p.buf[:0], p.ends[:0]}
+	p.statement = statement
+	p.encoder = encoder{p.buf[:0], p.ends[:0]}
 	for _, parameter := range statement.parameters {
 		parameter.encode(p)
 		p.end()
@@ -212,7 +217,8 @@ func onLanes(statement *insertStatement, lanes []inbox.Lane) call {
 
 func (p *params) addRoute(m *inbox.Message, r batchRoute) {
 	if r.Hold != nil && r.Stopped == "" && !isPaced(*r.Route) {
-		p.hold, r.lease = *r.Hold, r.Hold.Lease
+		p.hold = *r.Hold
+		r.lease = r.Hold.Lease
 	}
 	if r.LatestOnly {
 		r.stateKey = p.db.sourceKeys.StateKey(m)

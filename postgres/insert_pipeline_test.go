@@ -39,7 +39,8 @@ func (w *wire) open(t *testing.T, databaseURL string) *postgres.DB {
 	}
 	go func() {
 		client, err := listener.Accept()
-		if _ = listener.Close(); err != nil {
+		_ = listener.Close()
+		if err != nil {
 			return
 		}
 		go func() { _, _ = io.Copy(client, server); _ = client.Close() }()
@@ -64,8 +65,10 @@ func (w *wire) open(t *testing.T, databaseURL string) *postgres.DB {
 func TestRoundTripsOfAnOrderedBatch(t *testing.T) {
 	t.Parallel()
 	databaseURL := pgtest.New(t).URL
-	f, w := storetest.Open(t, databaseURL), &wire{}
-	db, ids := w.open(t, databaseURL), 0
+	f := storetest.Open(t, databaseURL)
+	w := &wire{}
+	db := w.open(t, databaseURL)
+	ids := 0
 	for bizKey, want := range map[bool]int64{false: 1, true: 2} {
 		fewest := int64(100)
 		for range 5 { // the first prepares statements, and one after a pause begins with a ping

@@ -31,7 +31,10 @@ func TestSingleMessageIsStoredAsInABatch(t *testing.T) {
 		storetest.ClaimOnInsert(all)
 		all[2].Routes[0].Hold = nil
 		full := &all[3]
-		full.Tenant, full.BizScope, full.EventTime, full.BodyHash = "shop", "scope", time.Now(), [16]byte{1, 15: 2}
+		full.Tenant = "shop"
+		full.BizScope = "scope"
+		full.EventTime = time.Now()
+		full.BodyHash = [16]byte{1, 15: 2}
 		full.LookupValues = []inbox.LookupValue{{Key: "order", Value: "5"}, {Key: "customer", Value: "6"}}
 		if _, err := f.Insert(t.Context(), f.Version-1, all[:size]); !errors.Is(err, inbox.ErrStaleSnapshot) {
 			t.Errorf("Insert of %d with a stale snapshot = %v", size, err)

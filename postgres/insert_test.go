@@ -93,7 +93,7 @@ WHERE c.relkind = 'p' LOOP EXECUTE 'DROP TABLE ' || p; END LOOP; END $$`)
 	if f.MissedPartitions() == 0 {
 		t.Errorf("MissedPartitions = 0, want it counted")
 	}
-	if told := f.Notices(t); len(told) == 0 || len(told) > 1 && sameDay() ||
+	if told := f.Notices(t); len(told) == 0 || (len(told) > 1 && sameDay()) ||
 		told[0].Type != inbox.NoticePartitionMissing {
 		t.Errorf("told %+v, want that the day was missing", told)
 	}
@@ -102,10 +102,10 @@ WHERE c.relkind = 'p' LOOP EXECUTE 'DROP TABLE ' || p; END LOOP; END $$`)
 		t.Fatalf("claimed %d, want %d", len(claims), 8-failures)
 	}
 	f.MustRecord(t, storetest.Done(claims[0]), storetest.Failed(claims[1]))
-	if made, err := f.MakePartitions(t.Context(), 14); err != nil || made != 3*14 && sameDay() {
+	if made, err := f.MakePartitions(t.Context(), 14); err != nil || (made != 3*14 && sameDay()) {
 		t.Errorf("MakePartitions = %d, %v, want the 14 days ahead of three tables", made, err)
 	}
-	if made, err := f.MakePartitions(t.Context(), 14); err != nil || made != 0 && sameDay() {
+	if made, err := f.MakePartitions(t.Context(), 14); err != nil || (made != 0 && sameDay()) {
 		t.Errorf("MakePartitions again = %d, %v, want none", made, err)
 	}
 	f.CheckClean(t)

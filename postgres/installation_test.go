@@ -67,7 +67,8 @@ func TestNameDuringFirstMessage(t *testing.T) {
 INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash) VALUES ($1, 'm1', 1, now(), $2)`,
 		f.SourceID, make([]byte, 16))
 	must(t, err)
-	s, refreshed := f.named(t, "eu"), make(chan error, 1)
+	s := f.named(t, "eu")
+	refreshed := make(chan error, 1)
 	go func() { refreshed <- s.Refresh(t.Context()) }()
 	const waiting = `
 SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`

@@ -295,7 +295,8 @@ AND NOT EXISTS (SELECT FROM delivery AS o WHERE o.id = d.id AND o.status <> 'PEN
 		},
 		{"none", inbox.Filter{Status: inbox.Done}, `SELECT 0`},
 	} {
-		seen, short := map[int64]bool{}, false
+		seen := map[int64]bool{}
+		short := false
 		var after inbox.DeliveryID
 		for pages := 0; pages == 0 || after.Message != 0; pages++ {
 			page, err := f.ListMessages(t.Context(), test.filter, after, 500)
@@ -309,7 +310,7 @@ AND NOT EXISTS (SELECT FROM delivery AS o WHERE o.id = d.id AND o.status <> 'PEN
 				seen[m.ID] = true
 			}
 			after = page.Next
-			short = short || after.Message != 0 && len(page.Items) < 500
+			short = short || (after.Message != 0 && len(page.Items) < 500)
 		}
 		if want := f.Value(t, test.want); int64(len(seen)) != want {
 			t.Errorf("%s: %d messages were listed, want %d", test.name, len(seen), want)

@@ -106,7 +106,8 @@ func migrate(ctx context.Context, url string, files fs.FS) error {
 func explainFailure(ctx context.Context, db *sql.DB, err error) error {
 	step := "migrate the database"
 	if failed, ok := errors.AsType[*goose.PartialError](err); ok {
-		step, err = fmt.Sprint("apply migration ", failed.Failed.Source.Version), failed.Err
+		step = fmt.Sprint("apply migration ", failed.Failed.Source.Version)
+		err = failed.Err
 	}
 	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok && pgErr.Code == "42501" {
 		// If the owners can't be read, the migration's error is still the one to report.
@@ -250,7 +251,7 @@ func (l advancingLocker) SessionLock(ctx context.Context, conn *sql.Conn) error 
 		return err
 	}
 	_, err := conn.ExecContext(ctx, advanceVersionIDs)
-	if pgErr, ok := errors.AsType[*pgconn.PgError](err); err == nil || ok && pgErr.Code == "42P01" {
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); err == nil || (ok && pgErr.Code == "42P01") {
 		return nil // a new database has no version table yet
 	}
 	return errors.Join(err, l.SessionUnlock(context.WithoutCancel(ctx), conn))

@@ -183,7 +183,8 @@ func (db *DB) notifyParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.De
 		for _, p := range list[:min(n, shownDeliveries)] {
 			notice.Deliveries = append(notice.Deliveries, p.String())
 		}
-		notices, list = append(notices, notice), list[n:]
+		notices = append(notices, notice)
+		list = list[n:]
 	}
 	db.notify(ctx, tx, notices...)
 	return nil

@@ -50,7 +50,8 @@ func (f *fixture) tell(t *testing.T, notices ...inbox.Notice) {
 func TestAlertURLIsSealed(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	old, next := "old:"+strings.Repeat("A", 43)+"=", "new:"+strings.Repeat("B", 42)+"A="
+	old := "old:" + strings.Repeat("A", 43) + "="
+	next := "new:" + strings.Repeat("B", 42) + "A="
 	open := func(keys string) *postgres.DB { return openWithKeys(t, f, keys) }
 	db := open(old)
 	setFormat := func(name string, format inbox.Format) {
@@ -107,7 +108,8 @@ func TestAlertURLIsSealed(t *testing.T) {
 func TestAlertRoutes(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	chat, pager := f.addAlertHandler(t, "chat", inbox.FormatSlack), f.addAlertHandler(t, "pager", inbox.FormatPagerDuty)
+	chat := f.addAlertHandler(t, "chat", inbox.FormatSlack)
+	pager := f.addAlertHandler(t, "pager", inbox.FormatPagerDuty)
 	plain := f.addAlertHandler(t, "plain", "")
 	expect := func(when, want string) {
 		t.Helper()

@@ -13,7 +13,8 @@ import (
 func TestOnlyHandlersWithIncidentsGetThem(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	plain, oncall := f.addAlertHandler(t, "plain", "slack"), f.addAlertHandler(t, "oncall", "slack")
+	plain := f.addAlertHandler(t, "plain", "slack")
+	oncall := f.addAlertHandler(t, "oncall", "slack")
 	setIncidents := func(on bool) {
 		t.Helper()
 		f.Exec(t, `UPDATE handler SET incidents = $1 WHERE name = 'oncall'`, on)

@@ -46,7 +46,8 @@ func TestParkedIsAnnounced(t *testing.T) {
 		told[1].At.IsZero() {
 		t.Fatalf("told %+v, want of two deliveries to books and one to shop", told)
 	}
-	if f.MustRecord(t, results...); len(f.Notices(t)) != 2 {
+	f.MustRecord(t, results...)
+	if len(f.Notices(t)) != 2 {
 		t.Error("what was recorded already was told again")
 	}
 

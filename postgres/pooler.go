@@ -93,7 +93,8 @@ func sharesSessions(ctx context.Context, conn *pgx.Conn) (bool, error) {
 	if err != nil || second == first {
 		return err == nil, err
 	}
-	conns, pids := [2]*pgx.Conn{conn, other}, [2]string{first, second}
+	conns := [2]*pgx.Conn{conn, other}
+	pids := [2]string{first, second}
 	for range sessionProbes {
 		i := rand.IntN(2)
 		if pid, err := sessionPID(ctx, conns[i]); err != nil || pid != pids[i] {

@@ -12,7 +12,9 @@ import (
 // withQuery returns a message whose query and query hash are determined by one digit. "" means no query.
 func (f *fixture) withQuery(id, body, digit string) inbox.Message {
 	m := f.NewMessage(id)
-	m.Body, m.BodyHash, m.Headers = []byte(body), [16]byte{1}, nil
+	m.Body = []byte(body)
+	m.BodyHash = [16]byte{1}
+	m.Headers = nil
 	if digit != "" {
 		m.Headers = inbox.NewHeaders(inbox.Notes{Query: "id=" + digit, QueryHash: strings.Repeat(digit, 32)}, nil, nil)
 	}

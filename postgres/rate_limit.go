@@ -40,7 +40,9 @@ ON CONFLICT DO NOTHING`
 
 // Pace grants attempts to handlers that have a rate limit. The limit applies to all instances together.
 func (db *DB) Pace(ctx context.Context, asks []inbox.PaceAsk) ([]inbox.Pace, error) {
-	handlers, wanted, rates := make([]int64, len(asks)), make([]int32, len(asks)), make([]float64, len(asks))
+	handlers := make([]int64, len(asks))
+	wanted := make([]int32, len(asks))
+	rates := make([]float64, len(asks))
 	for i, a := range asks {
 		handlers[i], wanted[i], rates[i] = a.HandlerID, int32(a.Wanted), a.Rate
 	}

@@ -18,7 +18,8 @@ func (db *DB) FinishWith(ctx context.Context, done inbox.Result, work func(pgx.T
 	started := time.Now()
 	var failed error // the error of work, which is returned unchanged
 	err := db.deliveries.FinishWith(ctx, func(tx pgx.Tx) (inbox.Result, error) {
-		if failed = work(tx); failed != nil {
+		failed = work(tx)
+		if failed != nil {
 			return done, failed
 		}
 		done.Duration = time.Since(started)

@@ -42,7 +42,8 @@ func TestListsWithinReach(t *testing.T) {
 			inbox.Filter{Status: status, BizKey: "order 1"})
 	}
 	// The unrestricted lists of each filter. A message's status depends on the rows within reach, so it is applied later.
-	allMessages, allDeliveries := make([][]*inbox.MessageState, len(filters)), make([][]inbox.DeliveryState, len(filters))
+	allMessages := make([][]*inbox.MessageState, len(filters))
+	allDeliveries := make([][]inbox.DeliveryState, len(filters))
 	for i, filter := range filters {
 		allDeliveries[i] = f.Deliveries(t, filter, 500)
 		filter.Status = ""
@@ -69,8 +70,8 @@ func TestListsWithinReach(t *testing.T) {
 				if !chosen[m.ID] || !reach.Source(m.SourceID) {
 					continue
 				}
-				status := filter.Status == "" || m.Status == filter.Status || filter.Status == inbox.Discarded &&
-					m.Status == inbox.Done && m.Discarded
+				status := filter.Status == "" || m.Status == filter.Status || (filter.Status == inbox.Discarded &&
+					m.Status == inbox.Done && m.Discarded)
 				if filter.HandlerID != 0 {
 					status = slices.ContainsFunc(m.Deliveries, func(d inbox.DeliveryState) bool {
 						return d.DeliveryID.Handler == filter.HandlerID
@@ -120,7 +121,7 @@ func TestListsWithinReach(t *testing.T) {
 			return !reach.Source(bySource[a.Source]) || !reach.Handler(a.DeliveryID.Handler)
 		})
 		outcomes.Items = slices.DeleteFunc(outcomes.Items, func(o inbox.OutcomeEntry) bool {
-			return !reach.Source(bySource[o.Source]) || o.DeliveryID.Handler != 0 && !reach.Handler(o.DeliveryID.Handler)
+			return !reach.Source(bySource[o.Source]) || (o.DeliveryID.Handler != 0 && !reach.Handler(o.DeliveryID.Handler))
 		})
 		some, err := f.ListAttempts(t.Context(), inbox.LedgerFilter{Within: reach}, inbox.LedgerPosition{}, 500)
 		if err != nil || len(some.Items) != len(attempts.Items) || fmt.Sprint(some.Items) != fmt.Sprint(attempts.Items) {
@@ -161,7 +162,8 @@ func messagesOf(t *testing.T, f *fixture, filter inbox.Filter, limit int) (list 
 		if err != nil || len(page.Items) > limit || pages > 200 {
 			t.Fatalf("ListMessages(%+v) = %d items, %v, page %d", filter, len(page.Items), err, pages)
 		}
-		list, after = append(list, page.Items...), page.Next
+		list = append(list, page.Items...)
+		after = page.Next
 	}
 	return list
 }

@@ -67,7 +67,8 @@ func (db *DB) openSecrets(
 	for i, text := range stored.texts {
 		known := inbox.SecretInfo{ID: fmt.Sprintf("unnamed-%d", i+1), Kind: kindOf(text), AddedAt: updated}
 		if len(stored.info) == len(stored.texts) {
-			known.ID, known.AddedAt = stored.info[i].ID, stored.info[i].AddedAt
+			known.ID = stored.info[i].ID
+			known.AddedAt = stored.info[i].AddedAt
 			if end := stored.info[i].NotAfter; end != nil {
 				known.NotAfter = *end
 			}
@@ -192,13 +193,16 @@ func (db *DB) sealFault(sealed string) string {
 func (db *DB) ResolveSource(s *inbox.Source) *inbox.Source {
 	resolved := *s
 	resolved.SecretFault = inbox.MissingSecretsFault(s.MissingSecrets())
-	if resolved.Secrets = nil; resolved.SecretFault == "" {
+	resolved.Secrets = nil
+	if resolved.SecretFault == "" {
 		resolved.Secrets, resolved.SecretFault = db.resolve(s.Secrets)
 	}
-	if resolved.AccessKeys = nil; resolved.SecretFault == "" {
+	resolved.AccessKeys = nil
+	if resolved.SecretFault == "" {
 		resolved.AccessKeys, resolved.SecretFault = db.resolveAccess(s.AccessKeys)
 	}
-	if resolved.Credentials = nil; resolved.SecretFault == "" {
+	resolved.Credentials = nil
+	if resolved.SecretFault == "" {
 		resolved.Credentials, resolved.SecretFault = db.resolveCredentials(s.Credentials)
 	}
 	if resolved.SecretFault == "" {
@@ -211,10 +215,12 @@ func (db *DB) ResolveSource(s *inbox.Source) *inbox.Source {
 func (db *DB) ResolveHandler(h *inbox.Handler) *inbox.Handler {
 	resolved := *h
 	resolved.SecretFault = inbox.MissingSecretsFault(h.MissingSecrets())
-	if resolved.Secrets = nil; resolved.SecretFault == "" {
+	resolved.Secrets = nil
+	if resolved.SecretFault == "" {
 		resolved.Secrets, resolved.SecretFault = db.resolve(h.Secrets)
 	}
-	if resolved.Credentials = nil; resolved.SecretFault == "" {
+	resolved.Credentials = nil
+	if resolved.SecretFault == "" {
 		resolved.Credentials, resolved.SecretFault = db.resolveCredentials(h.Credentials)
 	}
 	if resolved.SecretFault == "" {
@@ -327,7 +333,8 @@ func (db *DB) Rekey(ctx context.Context, by inbox.Actor) (resealed int, err erro
 	}
 	for _, column := range []urlColumn{handlerURLs, queueURLs} {
 		n, err := db.rekeyURLs(ctx, by, column)
-		if resealed += n; err != nil {
+		resealed += n
+		if err != nil {
 			return resealed, err
 		}
 	}

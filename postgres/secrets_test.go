@@ -124,12 +124,14 @@ func TestSecretsAreSealedAndSealedAgain(t *testing.T) {
 
 func TestRekeyOfASecretThatSignsABacklog(t *testing.T) {
 	t.Parallel()
-	v, ctx := newVault(t), t.Context()
+	v := newVault(t)
+	ctx := t.Context()
 	key := entries(t, "one", "two")
 	one := v.open(t, ring(t, key[0]))
 	source := &inbox.Source{Name: "shop", Provider: "stripe", Secrets: []inbox.Secret{"the text"}, APIKey: "an API key"}
 	handler := newHandler("books", "its own")
-	handler.AsProvider, handler.Sources = true, []string{"shop"}
+	handler.AsProvider = true
+	handler.Sources = []string{"shop"}
 	err := errors.Join(one.CreateSource(ctx, storetest.Operator, source),
 		one.CreateHandler(ctx, storetest.Operator, handler), one.DeleteSource(ctx, storetest.Operator, "shop"))
 	if err != nil {
@@ -262,7 +264,8 @@ func TestReferencesAreLookedUpAtEachRefresh(t *testing.T) {
 		t.Errorf("looked up %q, fault %q", text, fault)
 	}
 	before := snapshots.Current()
-	if look(); snapshots.Current() != before {
+	look()
+	if snapshots.Current() != before {
 		t.Error("nothing has changed, and the snapshot has")
 	}
 	found["file:/a"] = "second"

@@ -38,7 +38,8 @@ func TestSentBodies(t *testing.T) {
 			result = inbox.Result{Claim: c, Verdict: inbox.VerdictDone}
 		}
 		f.MustRecord(t, result)
-		if claims = append(claims, c); f.storeSent(t, c, "too late") {
+		claims = append(claims, c)
+		if f.storeSent(t, c, "too late") {
 			t.Error("the body of an ended claim was stored")
 		}
 	}
@@ -109,7 +110,8 @@ func TestTransformHidesHandler(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if h = f.ResolveHandler(h); h.URL != resolved || h.SecretFault != "" {
+		h = f.ResolveHandler(h)
+		if h.URL != resolved || h.SecretFault != "" {
 			t.Errorf("after %s, the URL is %q with the fault %q, want %q", after, h.URL, h.SecretFault, resolved)
 		}
 	}
@@ -123,7 +125,11 @@ func TestTransformHidesHandler(t *testing.T) {
 	change(func(h *inbox.Handler) { h.Transform = "{}" })
 	f.Exec(t, `UPDATE handler SET url = 'https://other.example'`)
 	want("a change by an earlier release", "func:(upgrade)https://other.example", "https://other.example")
-	change(func(h *inbox.Handler) { h.URL, h.Transform, h.AsProvider = url, "", true })
+	change(func(h *inbox.Handler) {
+		h.URL = url
+		h.Transform = ""
+		h.AsProvider = true
+	})
 	want("setting as_provider", "func:(upgrade)func:(upgrade)"+masked, url)
 	f.Exec(t, `UPDATE handler SET url = $1`, "func:(upgrade)"+masked) // as the release with transforms writes it back
 	want("a change by the release with transforms", "func:(upgrade)func:(upgrade)"+masked, url)
@@ -140,6 +146,9 @@ func TestTransformHidesHandler(t *testing.T) {
 	want("naming a source with keep_path", fifth, url)
 	f.Exec(t, `UPDATE source SET keep_path = false`)
 	want("removing keep_path", masked, url)
-	change(func(h *inbox.Handler) { h.URL, h.Pull = "", true })
+	change(func(h *inbox.Handler) {
+		h.URL = ""
+		h.Pull = true
+	})
 	want("making it a pull handler", "func:(pull)", "")
 }

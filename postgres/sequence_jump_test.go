@@ -64,7 +64,8 @@ func TestTwoPromotions(t *testing.T) {
 		if err := errors.Join(primary.Kill(), standby.Restart(t.Context())); err != nil {
 			t.Fatal(err)
 		}
-		f, primary = f.on(t, standby), standby
+		f = f.on(t, standby)
+		primary = standby
 		// Sessions of a standby survive its promotion, so a check at the time of connecting would miss it.
 		if _, err := f.Sources(t.Context()); err != nil {
 			t.Fatal(err)

@@ -47,7 +47,8 @@ func (h *history) deliver(t *testing.T) {
 	if number <= h.number || fence <= h.fence || max(number, fence) >= exactInJavaScript {
 		t.Fatalf("number %d and fence %d follow %d and %d", number, fence, h.number, h.fence)
 	}
-	h.number, h.fence = number, fence
+	h.number = number
+	h.fence = fence
 }
 
 // moveTo continues the history in another database.
@@ -248,7 +249,8 @@ func TestNumbersAreNeverReused(t *testing.T) {
 			test.happen(t, h)
 			h.deliver(t)
 			jumped := h.number
-			if h.deliver(t); h.number != jumped+1 {
+			h.deliver(t)
+			if h.number != jumped+1 {
 				t.Errorf("number %d follows %d, although nothing has happened", h.number, jumped)
 			}
 			if notices, err := h.ReportJumps(t.Context()); err != nil || len(notices) != test.notices {
@@ -269,7 +271,8 @@ func TestWrongClock(t *testing.T) {
 				f.shadow(t, `clock_timestamp() RETURNS timestamptz`,
 					`RETURN pg_catalog.clock_timestamp() + interval '`+offset+`'`)
 			}
-			h, other := &history{fixture: newFixture(t)}, &history{fixture: newFixture(t)}
+			h := &history{fixture: newFixture(t)}
+			other := &history{fixture: newFixture(t)}
 			for _, h := range []*history{h, other} {
 				setClock(h.fixture, offset)
 				h.Exec(t, `DELETE FROM sequence_guard`)
@@ -303,14 +306,16 @@ func TestKeepNumbers(t *testing.T) {
 	h.deliver(t)
 	h.restart(t)
 	must(t, postgres.KeepNumbers(t.Context(), h.server.URL("")))
-	if h.deliver(t); h.number != 2 {
+	h.deliver(t)
+	if h.number != 2 {
 		t.Errorf("the number after a restart is %d, want 2", h.number)
 	}
 	crash(t, h.server)
 	h.reopen(t, h.server.URL(""))
 	must(t, postgres.KeepNumbers(t.Context(), h.server.URL("")))
 	const shortestJump = 1e9 // a longer one depends on the date
-	if h.deliver(t); h.number < shortestJump {
+	h.deliver(t)
+	if h.number < shortestJump {
 		t.Errorf("the number after a crash is %d, want a jump", h.number)
 	}
 }

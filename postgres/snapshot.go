@@ -70,12 +70,14 @@ func (s *Snapshots) Refresh(ctx context.Context) error {
 	}
 	known := before.Version
 	if !s.hadKeys && !s.db.secrets.Keys.Empty() {
-		s.hadKeys, known = true, 0
+		s.hadKeys = true
+		known = 0
 	}
 	if err == nil && (version != known || s.wasUnreachable) {
 		version, installation, now, err = s.load(ctx, known)
 	}
-	if s.wasUnreachable = err != nil; s.wasUnreachable {
+	s.wasUnreachable = err != nil
+	if s.wasUnreachable {
 		return fmt.Errorf("load sources and handlers: %w", pg.MapError(err))
 	}
 	next := &inbox.Snapshot{

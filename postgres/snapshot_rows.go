@@ -111,7 +111,8 @@ func (r *rowCache[T]) queue(batch *pgx.Batch, since int64) {
 		for _, stored := range list {
 			id, _ := r.key(stored)
 			r.forget(id)
-			if r.known[id] = stored; r.changes(stored) {
+			r.known[id] = stored
+			if r.changes(stored) {
 				r.volatile[id] = true
 			}
 		}
@@ -135,7 +136,8 @@ func (r *rowCache[T]) list(before []*T, now time.Time) (list []*T, differs bool)
 		was := r.listed[id]
 		stored := r.known[id]
 		if stored == nil {
-			if delete(r.listed, id); was != nil {
+			delete(r.listed, id)
+			if was != nil {
 				removed = append(removed, was)
 			}
 			return
@@ -144,7 +146,8 @@ func (r *rowCache[T]) list(before []*T, now time.Time) (list []*T, differs bool)
 		if was != nil && !changed && r.same(was, is) {
 			return
 		}
-		if r.listed[id] = is; was != nil {
+		r.listed[id] = is
+		if was != nil {
 			removed = append(removed, was)
 		}
 		added = append(added, is)

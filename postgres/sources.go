@@ -160,18 +160,21 @@ func (db *DB) changeSource(
 		before := *source
 		before.Secrets, before.APIConfig = slices.Clone(source.Secrets), maps.Clone(source.APIConfig)
 		was := auditSource(source, source)
-		if refused = edit(source, now); refused != nil {
+		refused = edit(source, now)
+		if refused != nil {
 			return refused
 		}
 		var secrets []string
-		if secrets, refused = db.sealSecrets(sourceSecret, name, source.Secrets, before.Secrets); refused != nil {
+		secrets, refused = db.sealSecrets(sourceSecret, name, source.Secrets, before.Secrets)
+		if refused != nil {
 			return refused
 		}
 		var (
 			keys   []string
 			access []storedAccess
 		)
-		if keys, access, refused = db.sealAccess(name, source.AccessKeys, before.AccessKeys); refused != nil {
+		keys, access, refused = db.sealAccess(name, source.AccessKeys, before.AccessKeys)
+		if refused != nil {
 			return refused
 		}
 		var credentials *string
@@ -180,7 +183,8 @@ func (db *DB) changeSource(
 			return refused
 		}
 		var apiKey *string
-		if apiKey, refused = db.sealAPIKey(name, source.APIKey, before.APIKey); refused != nil {
+		apiKey, refused = db.sealAPIKey(name, source.APIKey, before.APIKey)
+		if refused != nil {
 			return refused
 		}
 		queue, err := db.changedURL(ctx, tx, queueURLs, source.ID, before.Queue, source.Queue, source.Credentials)

@@ -10,7 +10,7 @@ import (
 // is always encrypted, and only its host is shown.
 func (db *DB) sealAlertURL(h *inbox.Handler, stored storedURL) (storedURL, error) {
 	masked := inbox.MaskAlertURL(stored.text)
-	if h.Format == "" || stored.text == masked && stored.sealed != nil {
+	if h.Format == "" || (stored.text == masked && stored.sealed != nil) {
 		return stored, nil
 	}
 	shown, secret := db.openURL(handlerURLs, h.Name, stored, h.Credentials)

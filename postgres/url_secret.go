@@ -190,7 +190,8 @@ func (db *DB) rekeyURL(ctx context.Context, by inbox.Actor, c urlColumn, id int6
 		}
 		masked, whole := db.openURL(c, row.name, row.storedURL, row.credentials)
 		var url string
-		if url, fault = db.resolveURL(masked, whole); fault != "" {
+		url, fault = db.resolveURL(masked, whole)
+		if fault != "" {
 			return nil
 		}
 		stored, err := db.sealURLAs(c, row.name, url, masked)

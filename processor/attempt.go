@@ -141,7 +141,8 @@ func (p *Processor) attempt(workCtx context.Context, b *batch, c inbox.Claim, m 
 	handler := b.snapshot.Handler(c.Handler)
 	if handler.BuildsBody() {
 		var unsent inbox.Result
-		if m, unsent = p.outgoing(workCtx, b, c, m); m == nil {
+		m, unsent = p.outgoing(workCtx, b, c, m)
+		if m == nil {
 			return unsent
 		}
 	}

@@ -108,7 +108,8 @@ func (b *breaker) claimed() int {
 	if b.open && !time.Now().Before(b.tryUntil) {
 		return b.generation - 1 // the breaker opened during the claim, so these deliveries are not trials
 	}
-	b.trying, b.trial = b.open, inbox.ClaimRef{}
+	b.trying = b.open
+	b.trial = inbox.ClaimRef{}
 	return b.generation
 }
 
@@ -121,8 +122,12 @@ func (b *breaker) opened(generation int) bool {
 
 // reset starts a new generation and clears the history of attempts.
 func (b *breaker) reset(open bool) {
-	b.open, b.trying, b.tryUntil = open, false, time.Time{}
-	b.recent, b.next, b.failures = make([]bool, max(b.settings.Failures, b.settings.Attempts)), 0, 0
+	b.open = open
+	b.trying = false
+	b.tryUntil = time.Time{}
+	b.recent = make([]bool, max(b.settings.Failures, b.settings.Attempts))
+	b.next = 0
+	b.failures = 0
 	b.generation++
 }
 
@@ -256,7 +261,8 @@ func (p *Processor) breakersTask() periodic.Task {
 				recovered[id] = next
 			}
 		}
-		reported, reportedAt = reported[:0], time.Now()
+		reported = reported[:0]
+		reportedAt = time.Now()
 		for _, b := range open {
 			if slices.Contains(closed, b.HandlerID) {
 				p.closeBreaker(b.HandlerID)

@@ -141,7 +141,8 @@ func (q *queue) Hasten(_ context.Context, handler int64, _ inbox.Place, _ []int,
 	defer q.mu.Unlock()
 	for i := range q.waiting {
 		if c := &q.waiting[i]; c.Handler == handler && c.NextRetryTime.After(time.Now()) && most > 0 {
-			c.NextRetryTime, most = time.Now(), most-1
+			c.NextRetryTime = time.Now()
+			most = most - 1
 		}
 	}
 	return inbox.Place{}, nil
@@ -409,7 +410,8 @@ func TestOldAttemptsDontCloseABreaker(t *testing.T) {
 			t.Errorf("%d slots after the handler has answered, want all 10", n)
 		}
 		late := answer(503, h, inbox.Claim{})
-		if b.finished(old, &late); late.Delay != 0 {
+		b.finished(old, &late)
+		if late.Delay != 0 {
 			t.Errorf("what began before that and fails now is tried again after %s, want at once", late.Delay)
 		}
 	})

@@ -70,7 +70,8 @@ func (p *Processor) claimLoop(ctx, workCtx context.Context) {
 // claim runs one claim statement and starts loading and sending the claimed messages. claimed reports whether it
 // claimed any delivery. more reports whether further deliveries may be ready.
 func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
-	snapshot, started := p.cfg.Snapshots.Current(), time.Now()
+	snapshot := p.cfg.Snapshots.Current()
+	started := time.Now()
 	wants, past, more := p.wants(workCtx, snapshot, started)
 	for _, w := range past {
 		p.claimPast(ctx, workCtx, snapshot, w)
@@ -116,9 +117,10 @@ func (p *Processor) wants(
 	in := p.rotation.part(len(snapshot.Handlers))
 	more = p.rotation.left > 0
 	for i, h := range snapshot.Handlers {
-		state, mode := p.state(h.ID), p.mode(h)
+		state := p.state(h.ID)
+		mode := p.mode(h)
 		state.breaker.passRejected.Store(h.PassRejected)
-		if h.Paused || !mode.serves(h) || state.goneDetector.isGone(h) || !in(i) && state.idle() {
+		if h.Paused || !mode.serves(h) || state.goneDetector.isGone(h) || (!in(i) && state.idle()) {
 			continue
 		}
 		free, soon := mode.room(h, state, now)
@@ -131,7 +133,8 @@ func (p *Processor) wants(
 		}
 		var onlyProbe, goesPast bool
 		if free == 0 && h.PassRejected {
-			if onlyProbe, goesPast = state.breaker.letsPast(now); goesPast {
+			onlyProbe, goesPast = state.breaker.letsPast(now)
+			if goesPast {
 				free = 1
 			}
 		}
@@ -188,7 +191,7 @@ func (p *Processor) distribute(b *batch, wants []inbox.Want) (more bool) {
 		if len(got) > 0 {
 			b.add(w.HandlerID, state)
 		}
-		more = more || full || w.TenantRate > 0 && len(got) > 0 // a tenant gets only its share of one claim
+		more = more || full || (w.TenantRate > 0 && len(got) > 0) // a tenant gets only its share of one claim
 	}
 	return more
 }

@@ -21,7 +21,8 @@ func (p *Processor) claimNext(results []inbox.Result) (recorded func([]inbox.Rec
 	reservations := make(map[int64]*reservation)
 	for i := range results {
 		r := &results[i]
-		if r.Next = nil; r.Verdict == inbox.VerdictDone && hasWaitedInLane(r) && snapshot.Handler(r.Handler) != nil {
+		r.Next = nil
+		if r.Verdict == inbox.VerdictDone && hasWaitedInLane(r) && snapshot.Handler(r.Handler) != nil {
 			r.Next = p.reserveOne(reservations, snapshot.Handler(r.Handler), token)
 		}
 	}

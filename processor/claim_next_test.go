@@ -32,19 +32,24 @@ func TestClaimNext(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				h := books(inbox.Breaker{Failures: 3, Pause: time.Hour})
-				h.Concurrency, h.Paused = 4, test.settings.Paused
-				h.RateLimit, h.TenantRate = test.settings.RateLimit, test.settings.TenantRate
+				h.Concurrency = 4
+				h.Paused = test.settings.Paused
+				h.RateLimit = test.settings.RateLimit
+				h.TenantRate = test.settings.TenantRate
 				q := newQueue(h.ID, 0)
 				p := process(t, q, func(_ context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result {
 					return answer(200, h, c)
 				}, h)
-				if synctest.Wait(); test.change != nil {
+				synctest.Wait()
+				if test.change != nil {
 					test.change(p, p.handlers[h.ID])
 				}
 				waited := inbox.Claim{
 					DeliveryID: inbox.DeliveryID{Handler: h.ID}, OrderingKey: "a", NextRetryTime: time.Now(),
 				}
-				results, recorded, holds := make([]inbox.Result, 10), make([]inbox.Recorded, 10), 0
+				results := make([]inbox.Result, 10)
+				recorded := make([]inbox.Recorded, 10)
+				holds := 0
 				for i := range results {
 					results[i] = answer(200, h, waited)
 				}
@@ -53,7 +58,8 @@ func TestClaimNext(t *testing.T) {
 					if r.Next == nil {
 						continue
 					}
-					if holds++; holds%2 == 0 { // the other lanes are empty
+					holds++
+					if holds%2 == 0 { // the other lanes are empty
 						recorded[i].Next = &inbox.Claim{DeliveryID: inbox.DeliveryID{Message: int64(i), Handler: h.ID}}
 					}
 				}

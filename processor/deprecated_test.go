@@ -21,7 +21,8 @@ func TestDeprecatedCarriers(t *testing.T) {
 		"func:books": inbox.VerdictPermanent, "func:other": inbox.VerdictRelease,
 	} {
 		h := &inbox.Handler{URL: url, Timeout: time.Minute}
-		got, serves := functions.Forward(t.Context(), h, "shop", inbox.Claim{}, &inbox.Message{}), functions.Serves(h)
+		got := functions.Forward(t.Context(), h, "shop", inbox.Claim{}, &inbox.Message{})
+		serves := functions.Serves(h)
 		if got.Verdict != want || serves != (url == "func:books") || Check(h) != nil {
 			t.Errorf("%s: Forward = %v, want %v; Serves = %t; Check = %v", url, got.Verdict, want, serves, Check(h))
 		}

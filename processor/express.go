@@ -19,7 +19,8 @@ type reservation struct {
 func (p *Processor) openExpress(workCtx context.Context, expressOpen bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.workCtx, p.expressOpen = workCtx, expressOpen
+	p.workCtx = workCtx
+	p.expressOpen = expressOpen
 }
 
 // Express arranges for deliveries to be claimed by the same statement that stores their messages, up to each handler's
@@ -59,7 +60,8 @@ func (p *Processor) reserve(
 	for i := range messages {
 		for j := range messages[i].Routes {
 			r := &messages[i].Routes[j]
-			r.Hold, r.ClaimSeq = p.reserveOne(reservations, snapshot.Handler(r.HandlerID), token), 0
+			r.Hold = p.reserveOne(reservations, snapshot.Handler(r.HandlerID), token)
+			r.ClaimSeq = 0
 		}
 	}
 	return reservations
@@ -84,7 +86,8 @@ func (p *Processor) reserveOne(reservations map[int64]*reservation, h *inbox.Han
 func (p *Processor) returnUnused(reservations map[int64]*reservation) {
 	for _, e := range reservations {
 		if e.reserved > 0 {
-			if e.state.slotQueue.outstanding.Add(int64(-e.reserved)); e.state.slotQueue.moreReady.Load() {
+			e.state.slotQueue.outstanding.Add(int64(-e.reserved))
+			if e.state.slotQueue.moreReady.Load() {
 				p.Wake()
 			}
 		}
@@ -112,7 +115,8 @@ func (b *batch) addStored(
 			if r.ClaimSeq == 0 {
 				continue
 			}
-			b.now, claimed[m.ID] = m.ReceivedAt, &m
+			b.now = m.ReceivedAt
+			claimed[m.ID] = &m
 			claim := inbox.Claim{
 				DeliveryID: inbox.DeliveryID{Message: m.ID, Handler: r.HandlerID}, SourceID: m.SourceID,
 				Token: token, ClaimSeq: r.ClaimSeq, Installation: b.snapshot.Installation,
@@ -133,7 +137,7 @@ func (p *Processor) newReservation(h *inbox.Handler, token inbox.Token) *reserva
 	state := p.handlers[h.ID]
 	if !p.expressOpen || state == nil || h.Paused || state.goneDetector.isGone(h) ||
 		h.Rate() > 0 || h.TenantRate > 0 || h.Delay > 0 || !p.mode(h).allowsExpress(h) ||
-		h.Breaker.Failures > 0 && state.breaker.slots(2, h.Breaker) < 2 { // an open breaker allows at most one slot
+		(h.Breaker.Failures > 0 && state.breaker.slots(2, h.Breaker) < 2) { // an open breaker allows at most one slot
 		return &reservation{}
 	}
 	return &reservation{state: state, hold: &inbox.Hold{Owner: p.cfg.Owner, Token: token, Lease: h.Lease()}}

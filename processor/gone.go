@@ -77,7 +77,8 @@ func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Resul
 		if r.Message != first.message {
 			first.others.Store(true)
 		}
-		if within = time.Since(first.at); within < h.Backoff.Base {
+		within = time.Since(first.at)
+		if within < h.Backoff.Base {
 			return // this attempt was probably already in flight at the first 410
 		}
 		if !first.others.Load() {

@@ -57,14 +57,16 @@ func sentBody(c inbox.Claim, m *inbox.Message) inbox.SentBody {
 func (p *Processor) build(
 	workCtx context.Context, b *batch, c inbox.Claim, m *inbox.Message,
 ) (*inbox.Message, inbox.Result) {
-	h, release := b.snapshot.Handler(c.Handler), inbox.Result{Claim: c, Verdict: inbox.VerdictRelease}
+	h := b.snapshot.Handler(c.Handler)
+	release := inbox.Result{Claim: c, Verdict: inbox.VerdictRelease}
 	if p.handlerChanged(workCtx, b, c) {
 		return nil, release
 	}
 	// Attempts wait for each other's bodies, but only while enough of the lease is left to send the message.
 	ctx, cancel := context.WithDeadline(workCtx, b.claimedAt.Add(h.Lease()-h.Timeout))
 	defer cancel()
-	started, err := time.Now(), errNoBuilder
+	started := time.Now()
+	err := errNoBuilder
 	if p.cfg.Builder != nil && p.cfg.Sent != nil {
 		var out *inbox.Message
 		if out, err = p.cfg.Builder.Outgoing(ctx, h, b.snapshot.SourceByID(c.SourceID), m); err == nil {
@@ -96,7 +98,8 @@ func (p *Processor) handlerChanged(workCtx context.Context, b *batch, c inbox.Cl
 			_ = snapshots.Refresh(ctx) // if the database is unreachable, storing the body reports that
 		})
 	}
-	was, is := b.snapshot.Handler(c.Handler), p.cfg.Snapshots.Current().Handler(c.Handler)
+	was := b.snapshot.Handler(c.Handler)
+	is := p.cfg.Snapshots.Current().Handler(c.Handler)
 	return is != nil && (is.Transform != was.Transform || !is.UpdatedAt.Equal(was.UpdatedAt))
 }
 
@@ -142,7 +145,8 @@ func (p *Processor) outgoingPulled(workCtx context.Context, b *batch, deliveries
 			continue
 		}
 		var result inbox.Result
-		if d.Content, result = p.build(workCtx, b, d.Claim, d.Content); d.Content == nil {
+		d.Content, result = p.build(workCtx, b, d.Claim, d.Content)
+		if d.Content == nil {
 			p.finish(b, result)
 			continue
 		}

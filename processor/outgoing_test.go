@@ -68,7 +68,8 @@ func (w *bodyWorld) Forward(
 ) inbox.Result {
 	w.sentMu.Lock()
 	defer w.sentMu.Unlock()
-	if w.sent = append(w.sent, string(m.Body)); h.BuildsBody() && !slices.Contains(w.stored, c.DeliveryID) {
+	w.sent = append(w.sent, string(m.Body))
+	if h.BuildsBody() && !slices.Contains(w.stored, c.DeliveryID) {
 		w.sent = append(w.sent, "unstored")
 	}
 	return answer(200, h, c)
@@ -100,7 +101,8 @@ func (w *bodyWorld) run(t *testing.T, handlers ...*inbox.Handler) *Processor {
 
 func withTransform(id int64, transform string) *inbox.Handler {
 	h := books(inbox.Breaker{})
-	h.ID, h.Transform = id, transform
+	h.ID = id
+	h.Transform = transform
 	return h
 }
 
@@ -207,7 +209,9 @@ func TestSentWriterBatches(t *testing.T) {
 	first := w.add(inbox.SentBody{})
 	w.seal(first)
 	large := inbox.SentBody{Body: make([]byte, maxSentBytes/2)}
-	second, same, third := w.add(large), w.add(large), w.add(large)
+	second := w.add(large)
+	same := w.add(large)
+	third := w.add(large)
 	if first == second || second != same || same == third {
 		t.Errorf("the batches are %p, %p, %p and %p, want the middle two to be the same", first, second, same, third)
 	}

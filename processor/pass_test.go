@@ -14,7 +14,8 @@ import (
 func TestRejectionsLeaveTheBreakerClosed(t *testing.T) {
 	for status, want := range map[int]int{404: 1, 500: 1, 429: 0, 503: 0} {
 		synctest.Test(t, func(t *testing.T) {
-			q, h := newQueue(7, 100), books(inbox.Breaker{Failures: 3, Pause: 30 * time.Second})
+			q := newQueue(7, 100)
+			h := books(inbox.Breaker{Failures: 3, Pause: 30 * time.Second})
 			h.PassRejected = true
 			process(t, q, func(_ context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result {
 				if c.Message == 100 {

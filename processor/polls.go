@@ -115,7 +115,8 @@ func (ps *polls) demand(handler int64) (n int) {
 	average := max(q.average, 1)
 	most := min(max(room/average, 1), maxPullClaim)
 	for _, p := range q.waiting {
-		if n += min(p.limit, max(maxPullBytes/average, 1)); n >= most {
+		n += min(p.limit, max(maxPullBytes/average, 1))
+		if n >= most {
 			return most
 		}
 	}
@@ -131,7 +132,9 @@ func (ps *polls) reserve(handler int64, heads []browse.Head) (n int) {
 	if q == nil {
 		return 0
 	}
-	bodies, sizes, total := make([]int, len(heads)), make([]int, len(heads)), 0
+	bodies := make([]int, len(heads))
+	sizes := make([]int, len(heads))
+	total := 0
 	for i, head := range heads {
 		bodies[i], sizes[i] = head.BodySize, head.BodySize+head.HeadersSize
 		total += sizes[i]
@@ -145,7 +148,8 @@ func (ps *polls) reserve(handler int64, heads []browse.Head) (n int) {
 		if taken == 0 {
 			break
 		}
-		p.reserved, n = true, n+taken
+		p.reserved = true
+		n = n + taken
 	}
 	return n
 }
@@ -159,7 +163,8 @@ func (ps *polls) answer(handler int64, deliveries []inbox.Pulled) (rest []inbox.
 	if q == nil {
 		return deliveries
 	}
-	bodies, total := make([]int, len(deliveries)), 0
+	bodies := make([]int, len(deliveries))
+	total := 0
 	for i, d := range deliveries {
 		bodies[i], total = len(d.Content.Body), total+len(d.Content.Body)
 	}
@@ -177,7 +182,8 @@ func (ps *polls) answer(handler int64, deliveries []inbox.Pulled) (rest []inbox.
 			continue
 		}
 		// The answer can differ from the reservation, because polls have left, or bodies were built.
-		n, size := countFitting(bodies, p.limit), 0
+		n := countFitting(bodies, p.limit)
+		size := 0
 		for _, d := range deliveries[:n] {
 			size += len(d.Content.Body) + len(d.Content.Headers)
 		}
@@ -195,7 +201,8 @@ func (ps *polls) answer(handler int64, deliveries []inbox.Pulled) (rest []inbox.
 func countFitting(sizes []int, limit int) int {
 	n, size := 1, sizes[0]
 	for ; n < min(limit, len(sizes)); n++ {
-		if size += sizes[n]; size > maxPullBytes {
+		size += sizes[n]
+		if size > maxPullBytes {
 			break
 		}
 	}
@@ -225,7 +232,8 @@ func (ps *polls) toNote(now time.Time) (handlers []int64) {
 		switch {
 		case now.Sub(q.notedAt) < noteInterval:
 		case q.active || len(q.waiting) > 0:
-			q.active, q.notedAt = false, now
+			q.active = false
+			q.notedAt = now
 			handlers = append(handlers, id)
 		default:
 			delete(ps.queues, id)

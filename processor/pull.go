@@ -45,7 +45,8 @@ func (p *Processor) Pull(ctx context.Context, h *inbox.Handler, limit int, wait 
 	if only { // otherwise the claim loop already claims for this handler
 		p.Wake()
 	}
-	started, stopped := time.Now(), p.stopped
+	started := time.Now()
+	stopped := p.stopped
 	timeout := time.NewTimer(max(wait, minWait))
 	defer timeout.Stop()
 	for {

@@ -44,10 +44,11 @@ func (b *breaker) reported(settings inbox.Breaker, r *inbox.Result) (changed boo
 	generation := b.generation
 	isTrial := b.trying && b.trial == inbox.ClaimRef{DeliveryID: r.DeliveryID, Token: r.Token}
 	claimedSinceFailure := time.Now().Add(-r.Duration).After(b.trialAt.Add(-settings.Pause))
-	counts := !b.open || isTrial || claimedSinceFailure && r.Verdict == inbox.VerdictDone
+	counts := !b.open || isTrial || (claimedSinceFailure && r.Verdict == inbox.VerdictDone)
 	if !counts && b.passRejected.Load() { // it may have gone past the breaker
 		failed, known := b.blamesHandler(r)
-		r.Uncounted, counts = failed, claimedSinceFailure && known && !failed
+		r.Uncounted = failed
+		counts = claimedSinceFailure && known && !failed
 	}
 	b.mu.Unlock()
 	return counts && b.finished(generation, r)
@@ -56,7 +57,8 @@ func (b *breaker) reported(settings inbox.Breaker, r *inbox.Result) (changed boo
 // followTrials ends the trials whose claim has ended without a report to this instance.
 func (p *Processor) followTrials(ctx context.Context, handlers []int64) error {
 	for _, id := range handlers {
-		h, breaker := p.cfg.Snapshots.Current().Handler(id), p.breakerOf(id)
+		h := p.cfg.Snapshots.Current().Handler(id)
+		breaker := p.breakerOf(id)
 		if h == nil || breaker == nil {
 			continue
 		}
@@ -75,7 +77,8 @@ func (p *Processor) followTrials(ctx context.Context, handlers []int64) error {
 		case inbox.Done:
 			r.Verdict = inbox.VerdictDone
 		case inbox.Failed:
-			r.Verdict, r.Error = inbox.VerdictRetry, "the latest trial failed, or its lease expired"
+			r.Verdict = inbox.VerdictRetry
+			r.Error = "the latest trial failed, or its lease expired"
 		}
 		if breaker.finished(generation, &r) {
 			p.logBreaker(breaker, h.Name, &r)

@@ -63,7 +63,8 @@ func resultOf(h *inbox.Handler, report inbox.Report, c inbox.StoredClaim, now ti
 	case r.Verdict == inbox.VerdictDone, r.Verdict == inbox.VerdictRelease:
 		return r
 	case r.Verdict == inbox.VerdictPermanent:
-		r.Class, word = inbox.ClassResult, "permanent"
+		r.Class = inbox.ClassResult
+		word = "permanent"
 	case report.RetryAfter != nil:
 		r.Class, r.Delay = inbox.ClassResult, min(*report.RetryAfter, inbox.MaxRetryAfter)
 	case !report.RetryAt.IsZero():

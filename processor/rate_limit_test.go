@@ -56,8 +56,10 @@ func TestRateOfAllInstances(t *testing.T) {
 func TestHangingHandlerDelaysNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const messages = 500
-		hanging, healthy := books(inbox.Breaker{}), books(inbox.Breaker{})
-		hanging.ID, hanging.Timeout = 8, 10*time.Minute
+		hanging := books(inbox.Breaker{})
+		healthy := books(inbox.Breaker{})
+		hanging.ID = 8
+		hanging.Timeout = 10 * time.Minute
 		q := newQueue(8, messages) // due first
 		q.add(7, messages)
 		process(t, q, func(ctx context.Context, h *inbox.Handler, c inbox.Claim) inbox.Result {
@@ -86,8 +88,10 @@ func TestHangingHandlerDelaysNoOther(t *testing.T) {
 // TestSlowLookUpDelaysNoOther: a handler waits only for its own attempt quota, and only when it has none left.
 func TestSlowLookUpDelaysNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		limited, free := books(inbox.Breaker{}), books(inbox.Breaker{})
-		limited.ID, limited.RateLimit = 8, 1
+		limited := books(inbox.Breaker{})
+		free := books(inbox.Breaker{})
+		limited.ID = 8
+		limited.RateLimit = 1
 		q := newQueue(8, 1)
 		q.slow = 4 * time.Second
 		took := make(chan time.Duration, 10)

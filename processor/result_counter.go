@@ -101,7 +101,8 @@ func (t *resultCounter) flush(ctx context.Context) error {
 	t.mu.Lock()
 	counts := make([]inbox.Results, 0, len(t.counts))
 	for _, n := range t.counts {
-		n.Recent, n.Unanswered = string(t.recent[n.HandlerID].letters), t.recent[n.HandlerID].unanswered
+		n.Recent = string(t.recent[n.HandlerID].letters)
+		n.Unanswered = t.recent[n.HandlerID].unanswered
 		delete(t.recent, n.HandlerID)
 		counts = append(counts, *n)
 	}
@@ -118,7 +119,9 @@ func (t *resultCounter) flush(ctx context.Context) error {
 	defer t.mu.Unlock()
 	for _, n := range counts {
 		sum := t.entry(n.SourceID, n.HandlerID)
-		sum.Done, sum.Failed, sum.Parked = sum.Done+n.Done, sum.Failed+n.Failed, sum.Parked+n.Parked
+		sum.Done = sum.Done + n.Done
+		sum.Failed = sum.Failed + n.Failed
+		sum.Parked = sum.Parked + n.Parked
 		newer := t.recent[n.HandlerID]
 		delete(t.recent, n.HandlerID)
 		t.appendRecent(n.HandlerID, n.Recent, n.Unanswered)

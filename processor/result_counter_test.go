@@ -29,7 +29,8 @@ func TestTallyOutlastsAnOutage(t *testing.T) {
 	t.Parallel()
 	store := &fakeResults{err: inbox.ErrUnavailable}
 	counted := &newRecorder(Config{Results: store}).resultCounter
-	done, released := inbox.Result{Verdict: inbox.VerdictDone}, inbox.Result{Verdict: inbox.VerdictRelease}
+	done := inbox.Result{Verdict: inbox.VerdictDone}
+	released := inbox.Result{Verdict: inbox.VerdictRelease}
 	retried := inbox.Result{Verdict: inbox.VerdictRetry}
 	counted.add([]inbox.Result{done, done, released, retried},
 		[]inbox.Recorded{{Status: inbox.Done}, {Stale: true}, {Status: inbox.Pending}, {Status: inbox.Failed}})
@@ -49,7 +50,8 @@ func TestTallyKeepsTheOrderOfRecentResults(t *testing.T) {
 	counted := &newRecorder(Config{Results: store}).resultCounter
 	add := func(status inbox.Status, source int64, retries, answer int) {
 		result := inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassStatus, ResponseStatus: answer}
-		result.SourceID, result.RetryCount = source, retries
+		result.SourceID = source
+		result.RetryCount = retries
 		counted.add([]inbox.Result{result}, []inbox.Recorded{{Status: status}})
 	}
 	for range inbox.RecentAttempts {

@@ -34,7 +34,8 @@ func (p *Processor) skipRotation(ctx context.Context) bool {
 	if p.cfg.Due == nil || p.rotation.left > 0 || len(snapshot.Handlers) <= maxIdlePerClaim {
 		return false
 	}
-	if p.rotation.skips--; p.rotation.skips < 0 {
+	p.rotation.skips--
+	if p.rotation.skips < 0 {
 		p.rotation.skips = maxSkippedRotations
 		return false
 	}
@@ -51,11 +52,13 @@ func (p *Processor) skipRotation(ctx context.Context) bool {
 // the snapshot even if that handler is idle.
 func (r *rotation) part(handlers int) (in func(i int) bool) {
 	if handlers <= maxIdlePerClaim {
-		r.next, r.left = 0, 0
+		r.next = 0
+		r.left = 0
 		return func(int) bool { return true }
 	}
 	from := r.next % handlers
-	r.next, r.left = from+maxIdlePerClaim, r.left-maxIdlePerClaim
+	r.next = from + maxIdlePerClaim
+	r.left = r.left - maxIdlePerClaim
 	return func(i int) bool { return (i-from+handlers)%handlers < maxIdlePerClaim }
 }
 

@@ -35,7 +35,8 @@ func TestManyHandlers(t *testing.T) {
 			if d := <-took; d > 200*time.Millisecond {
 				t.Errorf("a message to handler %d took %s", id, d)
 			}
-			if q.mu.Lock(); q.widest > maxIdlePerClaim+1 {
+			q.mu.Lock()
+			if q.widest > maxIdlePerClaim+1 {
 				t.Errorf("a claim looked at %d handlers", q.widest)
 			}
 			q.mu.Unlock()

@@ -85,7 +85,8 @@ func (l *slotQueue) reserve() bool {
 // free.
 func (l *slotQueue) finished() (delay time.Duration, ok bool) {
 	l.results.Add(1)
-	outstanding, limit := l.outstanding.Add(-1), l.limit.Load()
+	outstanding := l.outstanding.Add(-1)
+	limit := l.limit.Load()
 	switch {
 	case !l.wakeAtHalf.Load():
 		return 0, false

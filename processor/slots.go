@@ -35,7 +35,8 @@ func (s *handlerState) slots(h *inbox.Handler) int {
 
 // send forwards a delivery, and lets the result change the handler's slots.
 func (p *Processor) send(ctx context.Context, b *batch, c inbox.Claim, m *inbox.Message) inbox.Result {
-	h, state := b.snapshot.Handler(c.Handler), b.states[c.Handler]
+	h := b.snapshot.Handler(c.Handler)
+	state := b.states[c.Handler]
 	request := state.begin(h, m)
 	result := p.forward(ctx, h, b.sourceName(c), c, m)
 	if setback := state.observe(h, request, &result); setback != "" {
@@ -85,7 +86,8 @@ func (p *Processor) pauseSlot(state *handlerState, failure *inbox.Result) {
 
 // presentSlots returns the slots of the handlers at which their number can change.
 func (p *Processor) presentSlots() map[*inbox.Handler]int {
-	snapshot, present := p.cfg.Snapshots.Current(), make(map[*inbox.Handler]int)
+	snapshot := p.cfg.Snapshots.Current()
+	present := make(map[*inbox.Handler]int)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for id, state := range p.handlers {
@@ -98,7 +100,8 @@ func (p *Processor) presentSlots() map[*inbox.Handler]int {
 
 // reportSlots implements the argument of optional.SlotWatcher.
 func (p *Processor) reportSlots() (lowered map[int64]int, rising map[int64]tally.Rise) {
-	lowered, rising = make(map[int64]int), make(map[int64]tally.Rise)
+	lowered = make(map[int64]int)
+	rising = make(map[int64]tally.Rise)
 	present := p.presentSlots()
 	p.mu.Lock()
 	defer p.mu.Unlock()

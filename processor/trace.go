@@ -221,7 +221,8 @@ func (p *Processor) traceReports(
 		}
 		_, span := p.cfg.Tracer.Start(withReceipt(ctx, m), to.SpanName(spans.Settle),
 			trace.WithAttributes(to.Attributes(spans.Settle)...))
-		r.Traceparent, r.Installation = spans.Traceparent(span), b.snapshot.Installation
+		r.Traceparent = spans.Traceparent(span)
+		r.Installation = b.snapshot.Installation
 		describeClaim(span, h, b.sourceName(r.Claim), &r.Claim)
 		endAttempt(span, *r)
 	}

@@ -33,7 +33,8 @@ func (s *spec) readAnswer(r *reader, n node) {
 		"failed":        r.bodyConditions(&rule.failed, inJSON),
 		"failed_text":   r.text(&rule.failedText),
 	}
-	members, before := s.answerMembers(r), len(r.errs)
+	members := s.answerMembers(r)
+	before := len(r.errs)
 	maps.Copy(members, ofRule)
 	r.object(n, members)
 	switch {
@@ -121,11 +122,13 @@ func saysFail(text []byte) bool {
 
 // describe says what an answer has instead of the accepted one.
 func (a *answerRule) describe(answer []byte) string {
-	if answer = bytes.TrimSpace(answer); len(answer) == 0 {
+	answer = bytes.TrimSpace(answer)
+	if len(answer) == 0 {
 		return "an empty body"
 	}
 	for _, p := range placesOf(a.accepted) {
-		if p = p.operand(); p.kind != inJSON {
+		p = p.operand()
+		if p.kind != inJSON {
 			continue
 		}
 		text, _ := valueAt(answer, p.path).text()

@@ -23,7 +23,8 @@ func (s *spec) compileAuthentic(b *compiler, scheme scheme, ring *keyring) func(
 		}
 		if s.signature.keyID != nil {
 			c.keyIDs = ring.ids
-			if c.keyID, _ = keyID(c); len(ring.ids) > 0 && !c.allowsAny() {
+			c.keyID, _ = keyID(c)
+			if len(ring.ids) > 0 && !c.allowsAny() {
 				return UnknownKey
 			}
 		}
@@ -120,7 +121,8 @@ func (s *signatureSpec) compile(b *compiler) func(*requestState) Reason {
 	}
 	name := s.pairName(b)
 	return func(c *requestState) Reason {
-		c.candidates, c.pairs = c.candidates[:0], c.pairs[:0]
+		c.candidates = c.candidates[:0]
+		c.pairs = c.pairs[:0]
 		texts := lines(c)
 		if len(texts) > 1 && !s.repeated && s.in.kind != inHeaders {
 			// Accepting any line would give a sender many guesses, and proxies disagree on which line comes first.
@@ -133,7 +135,7 @@ func (s *signatureSpec) compile(b *compiler) func(*requestState) Reason {
 			}
 			texts = slices.Concat(texts, more)
 		}
-		if len(texts) == 0 || len(texts) == 1 && texts[0] == "" {
+		if len(texts) == 0 || (len(texts) == 1 && texts[0] == "") {
 			return NoSignature
 		}
 		found := false
@@ -154,7 +156,8 @@ func (s *signatureSpec) compile(b *compiler) func(*requestState) Reason {
 			}
 			c.list = c.list[:0]
 			for element := range strings.SplitSeq(text, s.list.between) {
-				if element = strings.TrimSpace(element); element != "" {
+				element = strings.TrimSpace(element)
+				if element != "" {
 					c.list = append(c.list, element)
 				}
 			}
@@ -166,7 +169,7 @@ func (s *signatureSpec) compile(b *compiler) func(*requestState) Reason {
 			}
 		}
 		for _, p := range c.pairs {
-			if p.name == name && name != "" || name == anyPair {
+			if (p.name == name && name != "") || name == anyPair {
 				found = true
 				if !add(c, p.value) {
 					return MalformedSignature
@@ -232,7 +235,8 @@ func (s *timestampSpec) compile(b *compiler) func(*requestState) Reason {
 	if s.in == nil {
 		return func(*requestState) Reason { return "" }
 	}
-	read, parse := s.in.compile(b), units[s.unit]
+	read := s.in.compile(b)
+	parse := units[s.unit]
 	return func(c *requestState) Reason {
 		c.unusableRaw = nil
 		text, ok := read(c)

@@ -92,7 +92,9 @@ func (c *requestState) whyNotJSON() string {
 // formerID returns the id that the message had in releases that read neither encoded bodies nor cloudevent places. c
 // must not be used afterwards.
 func (c *requestState) formerID(as *identity) string {
-	c.decoding.allowed, c.formParsed, c.form = false, false, nil
+	c.decoding.allowed = false
+	c.formParsed = false
+	c.form = nil
 	c.setBody(c.req.Body)
 	c.event = noEvent
 	id, _, _ := as.messageID(c)

@@ -132,7 +132,8 @@ func TestHalfASurrogatePairInUTF16(t *testing.T) {
 func TestUnpackedSize(t *testing.T) {
 	const limit = 1000
 	text := `{"id":"a"}` + strings.Repeat(" ", limit-10)
-	fits, beyond := gzipped([]byte(text)), gzipped([]byte(text+" "))
+	fits := gzipped([]byte(text))
+	beyond := gzipped([]byte(text + " "))
 	declared := http.Header{"Content-Encoding": {"gzip"}, "X-Id": {"h"}}
 	v := noneWith(t, `{"message_id": ["{json:id}", "{header:X-Id}"]}`)
 

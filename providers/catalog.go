@@ -288,7 +288,8 @@ func (s *sheet) readVariant(r *reader, f field, variant spec) {
 	if at >= 0 {
 		replaces := f.value.fields[at].value
 		if old, ok := s.variants[replaces.text]; ok && old.replacedBy == "" {
-			variant, old.replacedBy = old, f.name
+			variant = old
+			old.replacedBy = f.name
 			s.variants[replaces.text] = old
 		} else {
 			r.fail(replaces, "must name an earlier variant that no other variant replaces")

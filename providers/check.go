@@ -131,7 +131,7 @@ func (s *spec) bindsBody() bool {
 func (s *spec) checkTimestamp(r *reader) {
 	ts := &s.timestamp
 	if ts.in == nil {
-		if ts.unit != "" || ts.tolerance != 0 && !strings.HasPrefix(s.signature.scheme, "jwt-") {
+		if ts.unit != "" || (ts.tolerance != 0 && !strings.HasPrefix(s.signature.scheme, "jwt-")) {
 			r.missing("timestamp", "unit and tolerance require in, the place of the timestamp")
 		}
 		return
@@ -143,7 +143,7 @@ func (s *spec) checkTimestamp(r *reader) {
 		r.missing("timestamp.tolerance", "is missing: specify the allowed clock difference, such as 5m")
 	}
 	same := func(p place) bool {
-		return p.kind == ts.in.kind && p.name == ts.in.name || p.kind == inBody && ts.in.isOfBody()
+		return (p.kind == ts.in.kind && p.name == ts.in.name) || (p.kind == inBody && ts.in.isOfBody())
 	}
 	for _, t := range s.signed {
 		if !t.has(same) {

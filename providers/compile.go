@@ -62,7 +62,8 @@ func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *
 	v.whole.typeRule = v.compileTypeRule(s.identity, v.whole.kind)
 	v.each = v.whole
 	if s.items.split {
-		v.array, v.arrayAt = &scanPlan{}, 0
+		v.array = &scanPlan{}
+		v.arrayAt = 0
 		v.arrayAt = v.array.add(s.items.in.path)
 		each := s.items.identity.over(s.identity)
 		v.each = s.compileIdentity(b, each)

@@ -15,7 +15,8 @@ func TestDefaultsNeverChange(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pinned, catalog := slices.Collect(strings.Lines(string(text))), embedded(t)
+	pinned := slices.Collect(strings.Lines(string(text)))
+	catalog := embedded(t)
 	if len(pinned) != len(catalog.Names()) {
 		t.Errorf("%d defaults are pinned for %d sheets", len(pinned), len(catalog.Names()))
 	}

@@ -84,7 +84,8 @@ func TestShopifyRecommendedVariant(t *testing.T) {
 	fallback, _ := p.Variant("")
 	headers := map[string]string{"X-Shopify-Event-Id": "action", "X-Shopify-Webhook-Id": "delivery"}
 	const body = `{"inventory_item_id":1,"location_id":2}`
-	old, got := signedItem(t, "shopify", "", body, headers), signedItem(t, "shopify", fallback.ReplacedBy, body, headers)
+	old := signedItem(t, "shopify", "", body, headers)
+	got := signedItem(t, "shopify", fallback.ReplacedBy, body, headers)
 	if old.MessageID != "action~orders/paid" || got.MessageID != "delivery" ||
 		got.OrderingKey != old.OrderingKey || !got.EventTime.Equal(old.EventTime) {
 		t.Errorf("the default reads %+v, and the recommended variant %+v", old, got)

@@ -17,7 +17,8 @@ type duplicateSpec struct {
 func (s *duplicateSpec) read(r *reader, n node) {
 	r.object(n, map[string]func(node){
 		"own_message": func(n node) {
-			if s.ownWhen = nil; n.kind == kindScalar {
+			s.ownWhen = nil
+			if n.kind == kindScalar {
 				r.flag(&s.own)(n)
 				return
 			}
@@ -31,7 +32,8 @@ func (s *duplicateSpec) read(r *reader, n node) {
 			s.without = nil
 			for _, element := range n.list {
 				var p *place
-				if r.place(&p, []placeKind{inJSON, inForm, inQuery})(element); p == nil {
+				r.place(&p, []placeKind{inJSON, inForm, inQuery})(element)
+				if p == nil {
 					continue
 				}
 				if p.kind == inJSON && len(p.path) == 0 {
@@ -101,7 +103,9 @@ func cutField(form []byte, name string) []byte {
 	for field := range bytes.SplitSeq(form, []byte("&")) {
 		encoded, _, _ := bytes.Cut(field, []byte("="))
 		if decoded, err := url.QueryUnescape(string(encoded)); err == nil && decoded == name {
-			found, before, after = found+1, form[:next], form[next+len(field):]
+			found = found + 1
+			before = form[:next]
+			after = form[next+len(field):]
 		}
 		next += len(field) + 1
 	}
@@ -136,7 +140,8 @@ func cut(doc []byte, p *scanPlan, last step) []byte {
 		}
 	}
 	const space = " \t\r\n"
-	before, after := bytes.TrimRight(doc[:start], space), bytes.TrimLeft(doc[end:], space)
+	before := bytes.TrimRight(doc[:start], space)
+	after := bytes.TrimLeft(doc[end:], space)
 	if first, ok := bytes.CutSuffix(before, []byte(",")); ok {
 		before = first
 	} else {

@@ -18,10 +18,12 @@ var oneLine = strings.NewReplacer("\t", "", "\r", "", "\n", "")
 
 // envelopeOf returns the envelope of a document's items, which are an array or one object at the path.
 func envelopeOf(document []byte, items value, path []step) string {
-	if document = trimBOM(document); len(document)-len(items.raw) > maxEnvelope {
+	document = trimBOM(document)
+	if len(document)-len(items.raw) > maxEnvelope {
 		return bareEnvelope(path)
 	}
-	at, item := offsetIn(document, items.raw), envelopeItem
+	at := offsetIn(document, items.raw)
+	item := envelopeItem
 	if items.kind == valueArray {
 		item = "[" + item + "]"
 	}

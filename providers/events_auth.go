@@ -30,7 +30,9 @@ type authSpec struct {
 }
 
 func (e *eventsSpec) readAuth(r *reader, n node) {
-	a, before, uses := &e.auth, len(r.errs), len(e.uses)
+	a := &e.auth
+	before := len(r.errs)
+	uses := len(e.uses)
 	r.object(n, map[string]func(node){
 		"bearer":  e.template(r, &a.bearer, authPlaces),
 		"basic":   e.template(r, &a.basic, authPlaces),
@@ -133,7 +135,8 @@ type oauth2Auth struct {
 }
 
 func (a *oauth2Auth) headers(ctx context.Context, c *eventsClient) (http.Header, error) {
-	if a.reused = a.token != ""; a.reused {
+	a.reused = a.token != ""
+	if a.reused {
 		return bearerHeader(a.token), nil
 	}
 	answer, err := c.retry(ctx, a.request, fixedAuth(a.client))

@@ -35,7 +35,7 @@ func (e *eventsSpec) check(r *reader) {
 		r.fail(e.at, "needs {since:UNIT} in list, or else time and order: newest_first; otherwise every check would "+
 			"read the whole list")
 	}
-	if (e.one == nil) != (e.id == nil) || e.one != nil && e.time.from == nil {
+	if (e.one == nil) != (e.id == nil) || (e.one != nil && e.time.from == nil) {
 		r.fail(e.at, "a list of summaries needs all of id, time and one")
 	}
 	for _, use := range e.uses {

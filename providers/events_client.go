@@ -82,7 +82,8 @@ func (c *eventsClient) retry(ctx context.Context, r apiRequest, auth authenticat
 		case failed.Kind != ListRateLimited && failed.Kind != ListUnavailable:
 			return apiAnswer{}, failed
 		}
-		c.notBefore, c.paused = time.Now().Add(max(failed.RetryAfter, backoff)), failed
+		c.notBefore = time.Now().Add(max(failed.RetryAfter, backoff))
+		c.paused = failed
 		if retries >= listRetries || failed.RetryAfter > maxListPause {
 			return apiAnswer{}, failed
 		}
@@ -166,7 +167,8 @@ func (c *eventsClient) failure(resp *http.Response, body []byte) *EventListError
 	// GitHub answers 403 for its rate limits, too. If it names no pause, it asks for at least a minute.
 	limited := status == http.StatusTooManyRequests
 	if status == http.StatusForbidden && (pause > 0 || bytes.Contains(bytes.ToLower(body), []byte("rate limit"))) {
-		limited, pause = true, cmp.Or(pause, 2*time.Minute)
+		limited = true
+		pause = cmp.Or(pause, 2*time.Minute)
 	}
 	var failed *EventListError
 	switch {
@@ -185,7 +187,9 @@ func (c *eventsClient) failure(resp *http.Response, body []byte) *EventListError
 	default:
 		pause, failed = 0, listError(ListMalformed, "%s answered with status %d instead of 200", host, status)
 	}
-	if failed.Status, failed.RetryAfter = status, pause; pause > 0 {
+	failed.Status = status
+	failed.RetryAfter = pause
+	if pause > 0 {
 		failed.Detail += " and asks for a pause of " + max(pause.Round(time.Second), time.Second).String()
 	}
 	return failed

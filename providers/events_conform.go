@@ -27,7 +27,8 @@ func (l *EventList) Conform(e Event, webhook *Request) (_ Event, difference stri
 			return e, "the provider lists it as JSON, but the source's webhooks are forms"
 		}
 	}
-	listed, sent := l.versionOf(&Request{Header: e.Header, Body: e.Item.Body}), l.versionOf(webhook)
+	listed := l.versionOf(&Request{Header: e.Header, Body: e.Item.Body})
+	sent := l.versionOf(webhook)
 	if listed != "" && sent != "" && listed != sent {
 		return e, fmt.Sprintf("the provider lists it in the API version or mode %.60q, but the source's webhooks have "+
 			"%.60q", listed, sent)
@@ -55,6 +56,7 @@ func (l *EventList) asForm(e Event) (Event, bool) {
 	if err != nil || len(items) != 1 || items[0].MessageID != e.ID || items[0].MessageType != e.Item.MessageType {
 		return e, false
 	}
-	e.Item, e.Header = &items[0], header
+	e.Item = &items[0]
+	e.Header = header
 	return e, true
 }

@@ -81,7 +81,8 @@ func TestListThatCantBeReadToItsEnd(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				n := 0
 				l := scriptedList(t, c.provider, func(*http.Request) (*http.Response, error) {
-					if n++; n > 200 {
+					n++
+					if n > 200 {
 						t.Fatal("the list doesn't end")
 					}
 					return response(200, c.page(n))
@@ -117,7 +118,8 @@ func TestKeyStaysOnItsHost(t *testing.T) {
 				if r.URL.Scheme != "https" || r.URL.Host != "api.github.com" {
 					t.Errorf("%s: a request went to %s", link, r.URL)
 				}
-				if requests++; requests > 1 {
+				requests++
+				if requests > 1 {
 					return response(200, "[]")
 				}
 				return response(200, "[]", "Link", `<https://a.invalid/?a,b>; title="x, y"; rel=prev, <`+link+`>; rel="next"`)
@@ -177,7 +179,8 @@ func TestListHosts(t *testing.T) {
 					t.Errorf("a request went to %s, want %s", r.URL.Host, c.want)
 				}
 			})
-			if wantAllListed(t, f, l); l.Host() != c.want || l.Back() != c.back {
+			wantAllListed(t, f, l)
+			if l.Host() != c.want || l.Back() != c.back {
 				t.Errorf("Host, Back = %s, %v, want %s, %v", l.Host(), l.Back(), c.want, c.back)
 			}
 		})
@@ -208,7 +211,8 @@ func TestEventListMistakes(t *testing.T) {
 		{"stripe", "settings.events", `{"events": {"host": "https://other.invalid"}}`, "unknown key"},
 	} {
 		f := eventstest.New(t, c.provider)
-		source, access := f.Source(), accessTo(f)
+		source := f.Source()
+		access := accessTo(f)
 		switch {
 		case strings.HasPrefix(c.value, "{"):
 			source.Settings = []byte(c.value)
@@ -253,7 +257,8 @@ func TestListReportsLongPauses(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			withFake(t, "stripe", func(t *testing.T, _ *eventstest.Fake, _ *providers.EventList) {
-				requests, start := 0, time.Now()
+				requests := 0
+				start := time.Now()
 				l := scriptedList(t, "stripe", func(*http.Request) (*http.Response, error) {
 					requests++
 					return response(c.status, c.body, c.headers()...)
@@ -319,7 +324,8 @@ func TestUnreadableEventsDontEndTheList(t *testing.T) {
 	})
 	var got []string
 	for event, err := range l.List(t.Context(), time.Time{}, time.Now()) {
-		if got = append(got, event.ID); err != nil {
+		got = append(got, event.ID)
+		if err != nil {
 			wantFailure(t, err, providers.ListUnreadable, "can't be read")
 		}
 	}
@@ -378,7 +384,8 @@ func TestListMemory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if count++; count%100 == 0 && len(kept) < 100 {
+		count++
+		if count%100 == 0 && len(kept) < 100 {
 			kept = append(kept, event)
 		}
 		if count == 500 {

@@ -30,7 +30,8 @@ func (e *eventsSpec) readHosts(r *reader, n node) {
 	for _, f := range fields {
 		h := eventsHost{name: f.name}
 		readURL := func(n node) {
-			if e.template(r, &h.url, configPlaces)(n); h.url != nil && !isOrigin(h.url) {
+			e.template(r, &h.url, configPlaces)(n)
+			if h.url != nil && !isOrigin(h.url) {
 				r.fail(n, "must be https://HOST without a path, or http:// and a loopback address. A config may be the "+
 					"first label of a host, as in https://{config:site}.example.com")
 			}

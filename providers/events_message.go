@@ -38,7 +38,7 @@ func newEventReader(e *eventsSpec, s spec, secrets []inbox.Secret, remote *keys.
 	r := &reader{}
 	reader := &eventReader{
 		listed: listed.compile(r, secrets, remote), refused: refused.compile(r, secrets, remote),
-		derivedID: firstID.has(place.isDerived) || firstID[0].head != nil && firstID[0].head.apart != nil,
+		derivedID: firstID.has(place.isDerived) || (firstID[0].head != nil && firstID[0].head.apart != nil),
 	}
 	if len(r.errs) > 0 {
 		return nil, errors.Join(r.errs...)
@@ -60,7 +60,8 @@ func (r *eventReader) read(header http.Header, body []byte) ([]Item, error) {
 // hasHeader reports whether the webhook of a listed event has the header of a place, under one of its names.
 func (m *messageSpec) hasHeader(p place) bool {
 	for name := range m.headers {
-		if name = http.CanonicalHeaderKey(name); name == p.name || slices.Contains(p.others, name) {
+		name = http.CanonicalHeaderKey(name)
+		if name == p.name || slices.Contains(p.others, name) {
 			return true
 		}
 	}

@@ -34,11 +34,13 @@ func (l *EventList) List(ctx context.Context, since, until time.Time) iter.Seq2[
 				yield(Event{}, err)
 				return
 			}
-			tooOld, metadataOf := false, l.spec.metadata.index(page.body)
+			tooOld := false
+			metadataOf := l.spec.metadata.index(page.body)
 			for _, item := range page.items {
 				if !l.spec.facts.ByTime {
 					at, ok := l.timeOf(item)
-					if tooOld = ok && at.Before(since); tooOld || ok && at.After(until) {
+					tooOld = ok && at.Before(since)
+					if tooOld || (ok && at.After(until)) {
 						continue
 					}
 				}
@@ -70,7 +72,7 @@ func (l *EventList) probe(ctx context.Context) error {
 		return errNoRequest("probe")
 	}
 	answer, err := l.client.do(ctx, request)
-	if isNotFound(err) || err == nil && p.needs != nil && valueAt(answer.body, p.needs.path).isEmpty() {
+	if isNotFound(err) || (err == nil && p.needs != nil && valueAt(answer.body, p.needs.path).isEmpty()) {
 		return listError(ListRejected, "%s", p.otherwise)
 	}
 	l.probed = err == nil
@@ -166,7 +168,8 @@ func (p *pager) read(ctx context.Context) ([][]byte, error) {
 	}
 	p.values.document, p.values.header, p.values.last = answer.body, answer.header, nil
 	if len(items) > 0 {
-		p.values.last, p.emptyPages = items[len(items)-1], 0
+		p.values.last = items[len(items)-1]
+		p.emptyPages = 0
 	} else if p.emptyPages++; p.emptyPages > maxEmptyPages {
 		return nil, p.malformed("more than %d pages in a row are empty", maxEmptyPages)
 	}
@@ -276,7 +279,8 @@ func (d *cycleDetector) repeats(element []byte) bool {
 	if sum == d.saved {
 		return true
 	}
-	if d.count++; d.count&(d.count-1) == 0 {
+	d.count++
+	if d.count&(d.count-1) == 0 {
 		d.saved = sum
 	}
 	return false

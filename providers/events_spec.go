@@ -226,7 +226,8 @@ func (e *eventsSpec) readRequest(r *reader, n node, to *requestSpec, places []pl
 		"query": e.templateMap(r, &to.query, places), "json": e.template(r, &to.body, places),
 	}
 	maps.Copy(members, more)
-	switch r.object(n, members); {
+	r.object(n, members)
+	switch {
 	case len(r.errs) > before:
 	case len(to.paths) == 0:
 		r.fail(n, "needs get or post, with a path")
@@ -266,13 +267,15 @@ func (e *eventsSpec) readProbe(r *reader, n node) {
 
 func (e *eventsSpec) readOne(r *reader, n node) {
 	e.one = &requestSpec{}
-	if e.readRequest(r, n, e.one, listItemPlaces, nil); e.one.method == http.MethodPost {
+	e.readRequest(r, n, e.one, listItemPlaces, nil)
+	if e.one.method == http.MethodPost {
 		r.fail(n, "must use get")
 	}
 }
 
 func (e *eventsSpec) readNext(r *reader, n node) {
-	next, before := &e.next, len(r.errs)
+	next := &e.next
+	before := len(r.errs)
 	r.object(n, map[string]func(node){
 		"more": r.place(&next.more, itemsPlaces), "cursor": r.place(&next.cursor, itemsPlaces),
 		"pages": r.place(&next.pages, itemsPlaces),

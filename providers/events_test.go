@@ -139,7 +139,8 @@ func TestListedEventsEqualWebhooks(t *testing.T) {
 				f.Add(40, time.Now().Add(-20*time.Hour), 30*time.Minute, "")
 				f.SetPageSize(7)
 				source := f.Source()
-				if source.Variant = variant.Name; variant.BizKey != "" {
+				source.Variant = variant.Name
+				if variant.BizKey != "" {
 					source.Settings = withSetting(t, source.Settings, "biz_key", map[string]any{"types": []string{"*"}})
 				}
 				access := accessTo(f)
@@ -299,7 +300,8 @@ func TestListKeepsItsPace(t *testing.T) {
 			if got := time.Since(last); f.Requests() > 1 && got != want {
 				t.Errorf("request %d came after %v, want %v", f.Requests(), got, want)
 			}
-			if last = time.Now(); f.Requests() == 3 {
+			last = time.Now()
+			if f.Requests() == 3 {
 				f.Fail(1, http.StatusTooManyRequests, "42")
 			}
 		})
@@ -347,7 +349,8 @@ func TestListRenewsItsToken(t *testing.T) {
 				f.ExpireTokens()
 			}
 		})
-		if wantAllListed(t, f, l); tokens != 2 {
+		wantAllListed(t, f, l)
+		if tokens != 2 {
 			t.Errorf("%d requests for a token, want 2", tokens)
 		}
 	})

@@ -76,7 +76,8 @@ func fillTemplate(t template, textOf func(place) string) (string, bool) {
 		if part.optional != nil {
 			text, _ = fillTemplate(part.optional, textOf)
 		} else if part.isPlace() {
-			if text = textOf(part.place); text == "" {
+			text = textOf(part.place)
+			if text == "" {
 				return "", false
 			}
 		}
@@ -133,7 +134,8 @@ func (v *listValues) request(s *requestSpec) (apiRequest, bool) {
 		}
 	}
 	body, ok := v.fill(s.body, quotings["json"])
-	if r.body = body; !ok || r.target == "" {
+	r.body = body
+	if !ok || r.target == "" {
 		return apiRequest{}, false
 	}
 	query := url.Values{}

@@ -70,7 +70,8 @@ func (v *Verifier) whichItems(c *requestState, array value, first int) string {
 	var others []string
 	number, count := 0, 0
 	for body := range array.items() {
-		if number++; number <= first {
+		number++
+		if number <= first {
 			continue
 		}
 		c.setBody(body)
@@ -78,7 +79,8 @@ func (v *Verifier) whichItems(c *requestState, array value, first int) string {
 		if id, _, _ := v.each.messageID(c); id != "" {
 			continue
 		}
-		if count++; count <= maxListed {
+		count++
+		if count <= maxListed {
 			others = append(others, strconv.Itoa(number))
 		}
 	}

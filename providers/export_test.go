@@ -23,8 +23,10 @@ func (v *Verifier) SignSample(given Sample, d Draft) (*Request, error) {
 		return all
 	}
 	s := v.spec.sample
-	s.contentType, s.body = cmp.Or(given.ContentType, s.contentType), cmp.Or(given.Body, s.body)
-	s.opened, s.payload = cmp.Or(given.Opened, s.opened), cmp.Or(given.Payload, s.payload)
+	s.contentType = cmp.Or(given.ContentType, s.contentType)
+	s.body = cmp.Or(given.Body, s.body)
+	s.opened = cmp.Or(given.Opened, s.opened)
+	s.payload = cmp.Or(given.Payload, s.payload)
 	s.headers, s.query = merged(s.headers, given.Headers), merged(s.query, given.Query)
 	return v.signDraft(&s, d)
 }
@@ -38,7 +40,9 @@ func (v *Verifier) Sample() Sample {
 // SignAny signs a sample with the given texts, whether or not the source would accept it.
 func (v *Verifier) SignAny(given Sample, d Draft) (*Request, error) {
 	s := v.spec.sample
-	s.opened, s.payload, s.body = given.Opened, given.Payload, given.Body
+	s.opened = given.Opened
+	s.payload = given.Payload
+	s.body = given.Body
 	s.contentType = cmp.Or(given.ContentType, s.contentType)
 	r, opened := v.fillSample(&s, d)
 	if v.scheme == nil {

@@ -104,7 +104,7 @@ func (c *requestState) listedForm(list, secret string, freeText []string) (strin
 	slices.Sort(fields)
 	var joined strings.Builder
 	for i, name := range fields {
-		if strings.ContainsAny(name, "=&") || i > 0 && fields[i-1] == name || len(form[name]) > 1 {
+		if strings.ContainsAny(name, "=&") || (i > 0 && fields[i-1] == name) || len(form[name]) > 1 {
 			return "", false
 		}
 		value := ""
@@ -114,10 +114,11 @@ func (c *requestState) listedForm(list, secret string, freeText []string) (strin
 		case len(form[name]) == 1:
 			value = form[name][0]
 		}
-		if containsField(value, form.Has) || name != secret && hidesField(value, fields[i:], freeText) {
+		if containsField(value, form.Has) || (name != secret && hidesField(value, fields[i:], freeText)) {
 			return "", false
 		}
-		if joined.Grow(len(name) + len(value) + 2); i > 0 {
+		joined.Grow(len(name) + len(value) + 2)
+		if i > 0 {
 			joined.WriteByte('&')
 		}
 		joined.WriteString(name)
@@ -162,7 +163,8 @@ func (c *requestState) formTexts(without []string) (string, bool) {
 	slices.Sort(names)
 	texts := make([]string, len(names))
 	for i, name := range names {
-		if texts[i] = form[name][0]; strings.EqualFold(texts[i], "null") {
+		texts[i] = form[name][0]
+		if strings.EqualFold(texts[i], "null") {
 			texts[i] = ""
 		}
 	}

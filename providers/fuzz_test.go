@@ -156,7 +156,8 @@ func FuzzSpoil(f *testing.F) {
 		}
 		r.Header = r.Header.Clone()
 		names := slices.Sorted(maps.Keys(r.Header))
-		switch part %= uint(len(names) + 2); part {
+		part %= uint(len(names) + 2)
+		switch part {
 		case 0:
 			r.Body = []byte(splice(string(r.Body)))
 		case 1:
@@ -225,15 +226,20 @@ func (mk *mock) facts(items []providers.Item) []providers.Item {
 		item.Remarks = nil                  // they explain a fact that is missing, also one that isn't signed
 		item.Query, item.QueryHash = "", "" // most providers don't sign it, and Twilio's has the body's hash
 		if item.Derived {
-			item.MessageID, item.Apart = "", ""
+			item.MessageID = ""
+			item.Apart = ""
 		}
 		switch mk.source.Provider {
 		case "adyen": // signs amount, references and result
-			item.EventTime, item.Envelope = time.Time{}, ""
+			item.EventTime = time.Time{}
+			item.Envelope = ""
 		case "midtrans": // signs order, amount and code of a payment, not its status and time
-			item.MessageType, item.EventTime = "", time.Time{}
+			item.MessageType = ""
+			item.EventTime = time.Time{}
 		case "cainiao": // signs logistics_interface
-			item.MessageID, item.MessageType, item.Derived = "", "", false
+			item.MessageID = ""
+			item.MessageType = ""
+			item.Derived = false
 		}
 	}
 	return items

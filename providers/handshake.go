@@ -35,7 +35,8 @@ func (s *spec) readHandshakes(r *reader, n node) {
 	s.handshake = make([]handshakeSpec, len(n.list))
 	for i, element := range n.list {
 		h := &s.handshake[i]
-		h.status, h.contentType = 200, "text/plain; charset=utf-8"
+		h.status = 200
+		h.contentType = "text/plain; charset=utf-8"
 		r.object(element, map[string]func(node){
 			"when":    r.requirements(&h.when),
 			"signed":  r.flag(&h.signed),
@@ -107,7 +108,8 @@ func (h *handshakeSpec) compile(b *compiler) handshake {
 		}
 		return readers
 	}
-	headers, members := compileMembers(h.headers), compileMembers(h.json)
+	headers := compileMembers(h.headers)
+	members := compileMembers(h.json)
 	body := func(*requestState) (string, bool) { return "", true }
 	if h.body != nil {
 		body = h.body.compile(b)

@@ -29,7 +29,8 @@ func TestSchemeInAnyCase(t *testing.T) {
 			source.Secrets = []inbox.Secret{inbox.Secret("Bearer " + proof)}
 			v = configure(t, &source)
 		}
-		lower, otherProof := strings.ToLower(scheme), strings.ToLower(proof[:9])+proof[9:]
+		lower := strings.ToLower(scheme)
+		otherProof := strings.ToLower(proof[:9]) + proof[9:]
 		for written, want := range map[string]bool{
 			scheme + " " + proof:                    true,
 			lower + " " + proof:                     true,

@@ -31,7 +31,8 @@ func firstKey(b *compiler, name string, templates []template) textReader {
 type keyReader func(*requestState) (key string, final bool)
 
 func compileOneKey(b *compiler, name string, t template) keyReader {
-	read, raw := t.compileKey(b), b.compileRaw(t.places())
+	read := t.compileKey(b)
+	raw := b.compileRaw(t.places())
 	isOneJSONValue := len(t) == 1 && t[0].place.kind == inJSON
 	return func(c *requestState) (string, bool) {
 		c.unusableRaw = nil

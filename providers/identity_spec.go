@@ -54,7 +54,9 @@ func (s identitySpec) over(other identitySpec) identitySpec {
 		other.messageType = s.messageType
 	}
 	if s.orderingKey != nil {
-		other.orderingKey, other.keySpans, other.parentKey = s.orderingKey, s.keySpans, nil
+		other.orderingKey = s.orderingKey
+		other.keySpans = s.keySpans
+		other.parentKey = nil
 	}
 	if s.parentKey != nil {
 		other.parentKey = s.parentKey

@@ -33,7 +33,7 @@ func parsePath(path string) ([]step, error) {
 		if rest[0] == '[' && strings.Contains(rest, "]") {
 			index, after, _ := strings.Cut(rest, "]")
 			i, err := strconv.ParseUint(index[1:], 10, 31)
-			if err != nil || after != "" && after[0] != '.' && after[0] != '[' || after == "." {
+			if err != nil || (after != "" && after[0] != '.' && after[0] != '[') || after == "." {
 				return nil, errPath
 			}
 			steps = append(steps, step{index: int(i)})
@@ -111,7 +111,8 @@ func (p *scanPlan) addChild(w *planNode, s step) *planNode {
 	}
 	p.wants++
 	child := &planNode{slot: p.wants}
-	if w.children = append(w.children, planChild{s, child}); len(w.children) > fewChildren {
+	w.children = append(w.children, planChild{s, child})
+	if len(w.children) > fewChildren {
 		if w.byStep == nil {
 			w.byStep = make(map[step]*planNode)
 		}
@@ -194,10 +195,12 @@ func elements(array []byte) iter.Seq[[]byte] {
 		s := scanner{data: array, pos: 1}
 		for s.space(); s.data[s.pos] != ']'; s.space() {
 			start := s.pos
-			if s.value(nil); !yield(array[start:s.pos]) {
+			s.value(nil)
+			if !yield(array[start:s.pos]) {
 				return
 			}
-			if s.space(); s.data[s.pos] == ',' {
+			s.space()
+			if s.data[s.pos] == ',' {
 				s.pos++
 			}
 		}
@@ -280,7 +283,8 @@ func (s *scanner) value(w *planNode) bool {
 }
 
 func (s *scanner) nested(scan func(*scanner, *planNode) bool, w *planNode) bool {
-	if s.depth++; s.depth > maxDepth {
+	s.depth++
+	if s.depth > maxDepth {
 		return false
 	}
 	s.pos++
@@ -290,7 +294,8 @@ func (s *scanner) nested(scan func(*scanner, *planNode) bool, w *planNode) bool 
 }
 
 func (s *scanner) object(w *planNode) bool {
-	if s.space(); s.peek() == '}' {
+	s.space()
+	if s.peek() == '}' {
 		s.pos++
 		return true
 	}
@@ -305,7 +310,8 @@ func (s *scanner) object(w *planNode) bool {
 			child.markAmbiguous(s.values)
 			child = nil
 		}
-		if s.space(); s.peek() != ':' {
+		s.space()
+		if s.peek() != ':' {
 			return false
 		}
 		s.pos++
@@ -327,7 +333,8 @@ func (s *scanner) object(w *planNode) bool {
 }
 
 func (s *scanner) array(w *planNode) bool {
-	if s.space(); s.peek() == ']' {
+	s.space()
+	if s.peek() == ']' {
 		s.pos++
 		return true
 	}

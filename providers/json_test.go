@@ -64,7 +64,7 @@ func TestScan(t *testing.T) {
 			if !valid {
 				t.Fatal("scan = invalid")
 			}
-			if text, ok := v.text(); ok != tt.ok || text != tt.text && ok {
+			if text, ok := v.text(); ok != tt.ok || (text != tt.text && ok) {
 				t.Errorf("text = %q, %v, want %q, %v", text, ok, tt.text, tt.ok)
 			}
 		})

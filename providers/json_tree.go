@@ -53,7 +53,8 @@ func (s *scanner) tree() (any, bool) {
 }
 
 func (s *scanner) members(object map[string]any) bool {
-	if s.space(); s.peek() == '}' {
+	s.space()
+	if s.peek() == '}' {
 		s.pos++
 		return true
 	}
@@ -64,7 +65,8 @@ func (s *scanner) members(object map[string]any) bool {
 			return false
 		}
 		name, readable := unquote(s.data[start+1 : s.pos-1])
-		if s.space(); s.peek() != ':' {
+		s.space()
+		if s.peek() != ':' {
 			return false
 		}
 		s.pos++
@@ -86,7 +88,8 @@ func (s *scanner) members(object map[string]any) bool {
 }
 
 func (s *scanner) items(list *[]any) bool {
-	if s.space(); s.peek() == ']' {
+	s.space()
+	if s.peek() == ']' {
 		s.pos++
 		return true
 	}

@@ -54,7 +54,8 @@ func TestLongSettingsAllocateLinearly(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name := range longSettings {
-		short, long := withLongSettings(name, 250), withLongSettings(name, 2000)
+		short := withLongSettings(name, 250)
+		long := withLongSettings(name, 2000)
 		saveSource(catalog, short)
 		few := allocatedBy(func() { saveSource(catalog, short) })
 		if many := allocatedBy(func() { saveSource(catalog, long) }); many > 16*few {

@@ -43,7 +43,7 @@ func TestLookupKeys(t *testing.T) {
 			source := &inbox.Source{Provider: tt.provider, LookupKeys: []string{tt.key}}
 			read, err := catalog.LookupKeys(source)
 			invalid, refused := errors.AsType[*inbox.InvalidError](err)
-			if refused != (tt.refusal != "") || refused && !strings.Contains(invalid.Detail, tt.refusal) {
+			if refused != (tt.refusal != "") || (refused && !strings.Contains(invalid.Detail, tt.refusal)) {
 				t.Errorf("LookupKeys = %v, want the refusal %q", err, tt.refusal)
 			}
 			got := ""

@@ -123,7 +123,8 @@ func TestMemoryIsBoundedByTheBody(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // reading the statistics stops all other threads
-	all, foreign := fillers(), foreignBodies()
+	all := fillers()
+	foreign := foreignBodies()
 	random := rand.New(rand.NewPCG(116, 1))
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
@@ -150,7 +151,8 @@ func TestMemoryIsBoundedByTheBody(t *testing.T) {
 }
 
 func withSplit(source *inbox.Source) *inbox.Source {
-	split, settings := *source, map[string]any{}
+	split := *source
+	settings := map[string]any{}
 	_ = json.Unmarshal(source.Settings, &settings) // most mocks have none
 	settings["items"] = map[string]bool{"split": true}
 	split.Settings, _ = json.Marshal(settings)
@@ -173,7 +175,8 @@ func checkBodies(
 	}
 	unsigned := func(name, body, contentType string, multiple int) {
 		r := *genuine
-		if r.Body, r.Header = []byte(body), r.Header.Clone(); contentType != "" {
+		r.Body, r.Header = []byte(body), r.Header.Clone()
+		if contentType != "" {
 			r.Header.Set("Content-Type", contentType)
 		}
 		checkAllocations(t, v, name+", unsigned", &r, multiple)

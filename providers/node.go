@@ -75,7 +75,8 @@ func (n *node) add(name string, value node) error {
 	if n.names == nil {
 		n.names = map[string]bool{}
 	}
-	n.fields, n.names[name] = append(n.fields, field{name, value}), true
+	n.fields = append(n.fields, field{name, value})
+	n.names[name] = true
 	return nil
 }
 

@@ -27,8 +27,8 @@ func grant(c *requestState, clients []string, token string) (Answer, Reason) {
 	plainID, idErr := url.QueryUnescape(id)
 	plainSecret, secretErr := url.QueryUnescape(secret)
 	if !slices.ContainsFunc(clients, func(client string) bool {
-		return constantTimeEqual(client, shown) || idErr == nil && secretErr == nil &&
-			constantTimeEqual(client, plainID+":"+plainSecret)
+		return constantTimeEqual(client, shown) || (idErr == nil && secretErr == nil &&
+			constantTimeEqual(client, plainID+":"+plainSecret))
 	}) {
 		return Answer{}, SignatureMismatch
 	}

@@ -27,16 +27,18 @@ func (r *reader) objectRules(to *[]objectRule) func(node) {
 		}
 		*to = make([]objectRule, len(n.list))
 		for i, element := range n.list {
-			rule, before := &(*to)[i], len(r.errs)
+			rule := &(*to)[i]
+			before := len(r.errs)
 			r.object(element, map[string]func(node){
 				"types": r.texts(&rule.types),
 				"from": func(n node) {
-					if rule.isKey = n.text == "ordering_key"; !rule.isKey {
+					rule.isKey = n.text == "ordering_key"
+					if !rule.isKey {
 						r.keys(&rule.from)(n)
 					}
 				},
 			})
-			if len(r.errs) == before && (len(rule.types) == 0 || !rule.isKey && rule.from == nil) {
+			if len(r.errs) == before && (len(rule.types) == 0 || (!rule.isKey && rule.from == nil)) {
 				r.fail(element, "needs types and from")
 			}
 		}
@@ -76,7 +78,8 @@ func (c *Catalog) Objects(src *inbox.Source) (read func(*inbox.Message) string, 
 	case s.keyChosen, keyIsObject:
 		// The key is read again. A message may be stored with its parent's key, or with the sheet's from before the
 		// user's choice.
-		s.objects, s.tenantKey = []objectRule{{types: []string{"*"}, isKey: true}}, ""
+		s.objects = []objectRule{{types: []string{"*"}, isKey: true}}
+		s.tenantKey = ""
 	case s.isBatch():
 		s.objects = nil
 	}
@@ -86,7 +89,8 @@ func (c *Catalog) Objects(src *inbox.Source) (read func(*inbox.Message) string, 
 func (s *spec) compileObjects(key []template, secrets []inbox.Secret) (func(*inbox.Message) string, func(string) bool) {
 	b := &compiler{payload: &s.payload, config: s.configValues()}
 	tenant, _ := parseTemplate(s.tenantKey, lookupPlaces)
-	readTenant, used := tenant.compile(b), []template{tenant}
+	readTenant := tenant.compile(b)
+	used := []template{tenant}
 	readers := make([]textReader, len(s.objects))
 	for i, rule := range s.objects {
 		if rule.isKey {

@@ -51,11 +51,13 @@ func (s *payloadSpec) compile(b *compiler, path []step) textReader {
 		c.unusableRaw = nil
 		text, ok := b.readPayload(c)
 		var err error
-		if p.broken = c.unusableRaw; ok {
+		p.broken = c.unusableRaw
+		if ok {
 			p.text, err = payloadEncodings[s.encoding](text)
 		}
 		if s.format == "xml" {
-			if p.xml = b.inXML.scan(p.text); p.xml == nil && ok {
+			p.xml = b.inXML.scan(p.text)
+			if p.xml == nil && ok {
 				p.broken = []byte(text)
 			}
 			return p
@@ -63,7 +65,8 @@ func (s *payloadSpec) compile(b *compiler, path []step) textReader {
 		if p.values == nil {
 			p.values = make([]value, b.inPayload.slots())
 		}
-		if p.valid = b.inPayload.scan(p.text, p.values); !p.valid && err != nil {
+		p.valid = b.inPayload.scan(p.text, p.values)
+		if !p.valid && err != nil {
 			p.broken = []byte(text)
 		}
 		return p

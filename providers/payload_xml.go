@@ -54,7 +54,8 @@ func (p *xmlPlan) scan(doc []byte) map[string]xmlText {
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
-			if s.push('.', t.Name.Local); len(s.levels) > maxDepth {
+			s.push('.', t.Name.Local)
+			if len(s.levels) > maxDepth {
 				return nil
 			}
 			text, parent = text[:0], false
@@ -90,7 +91,8 @@ type xmlLevel struct {
 func (s *xmlScanner) push(separator byte, name string) {
 	level := xmlLevel{start: len(s.name), likeRoot: true}
 	if len(s.levels) > 0 {
-		s.name, level.likeRoot = append(s.name, separator), s.levels[len(s.levels)-1].likeRoot
+		s.name = append(s.name, separator)
+		level.likeRoot = s.levels[len(s.levels)-1].likeRoot
 	}
 	s.name = append(s.name, name...)
 	if end := min(len(s.name), len(s.root)); level.start < end {
@@ -107,7 +109,8 @@ func (s *xmlScanner) pop(text []byte, parent bool) {
 		s.key = append(append(s.key[:0], anyRoot...), s.name[len(s.root):]...)
 		s.keep(s.key, text, parent)
 	}
-	s.name, s.levels = s.name[:level.start], s.levels[:len(s.levels)-1]
+	s.name = s.name[:level.start]
+	s.levels = s.levels[:len(s.levels)-1]
 }
 
 func (s *xmlScanner) keep(name, text []byte, parent bool) {

@@ -145,14 +145,16 @@ func parsePlace(text string, allowed []placeKind) (place, error) {
 			}
 			names[i] = http.CanonicalHeaderKey(name)
 		}
-		p.name, p.others = names[0], names[1:]
+		p.name = names[0]
+		p.others = names[1:]
 	case inJSON, inPayload, inOpened:
 		if name != "$" {
 			p.path, err = parsePath(name)
 		}
 	case formJoined, formListed:
 		if names, free, ok := strings.Cut(name, ";free_text="); ok {
-			p.name, p.freeText = names, strings.Split(free, "|")
+			p.name = names
+			p.freeText = strings.Split(free, "|")
 		}
 		if list, secret, _ := strings.Cut(p.name, "|"); p.kind == formListed && (list == "" || secret == "") {
 			err = errors.New("form_listed needs the field with the list and the secret's name: form_listed:keys|secret")
@@ -211,7 +213,7 @@ func (p place) isOfBody() bool {
 
 // reads reports whether the place, or one from which it is computed, satisfies the condition.
 func (p place) reads(condition func(place) bool) bool {
-	return condition(p) || p.of != nil && p.of.reads(condition) ||
+	return condition(p) || (p.of != nil && p.of.reads(condition)) ||
 		slices.ContainsFunc(p.fields, func(f keyField) bool { return condition(f.place) })
 }
 
@@ -307,7 +309,8 @@ func (p place) compile(b *compiler) textReader {
 			return hex.EncodeToString(b.hmac([]byte(text))), true
 		}
 	case ofSHA256, ofCRC32, ofTrim, ofLower, ofRoot, ofBasename:
-		read, change := p.of.compile(b), transforms[p.kind]
+		read := p.of.compile(b)
+		change := transforms[p.kind]
 		return func(c *requestState) (string, bool) {
 			text, ok := read(c)
 			if !ok {
@@ -355,7 +358,8 @@ var urlForms = map[string]func(url string) string{
 // findPort returns where the port of a URL begins, with its colon, and where it ends.
 func findPort(url string) (int, int) {
 	_, rest, _ := strings.Cut(url, "//")
-	start, end := len(url)-len(rest), len(url)
+	start := len(url) - len(rest)
+	end := len(url)
 	if i := strings.IndexAny(rest, "/?#"); i >= 0 {
 		end = start + i
 	}

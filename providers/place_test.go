@@ -12,7 +12,8 @@ func TestPorts(t *testing.T) {
 		{"https://ada:secret@a.example", "https://ada:secret@a.example:443", "https://ada:secret@a.example"},
 		{"", ":443", ""}, // a source without a public URL, which isn't asked
 	} {
-		with, without := urlForms["with_port"](tt.url), urlForms["without_port"](tt.url)
+		with := urlForms["with_port"](tt.url)
+		without := urlForms["without_port"](tt.url)
 		if with != tt.with || without != tt.without {
 			t.Errorf("%s is %s with its port and %s without, want %s and %s", tt.url, with, without, tt.with, tt.without)
 		}

@@ -25,10 +25,12 @@ func (k *keyring) public(alg keys.Algorithm) publicKeys {
 			k.fail(secretField(k.at[i]), "%v%s", err, k.spec.additionalSecretsHint())
 		}
 		for _, key := range parsed {
-			p.own, p.texts[key] = append(p.own, key), i
+			p.own = append(p.own, key)
+			p.texts[key] = i
 		}
 	}
-	if p.finder = p.own; len(p.own) == 0 {
+	p.finder = p.own
+	if len(p.own) == 0 {
 		p.finder = k.published()
 		return p
 	}
@@ -321,7 +323,8 @@ func (s *appStoreScheme) matches(c *requestState) Reason {
 			reason = refusal(err)
 			continue
 		}
-		if c.key = -1; len(s.own) > 0 {
+		c.key = -1
+		if len(s.own) > 0 {
 			s.verifiedBy(c, s.own[i])
 		}
 		if s.opensInner {

@@ -55,7 +55,8 @@ sample: {body: '{"id": "$id"}'}
 		return r
 	}
 	secret := keys.Mock(keys.RS256)
-	genuine, forged := request(secret), request(keys.Mock(keys.RS256))
+	genuine := request(secret)
+	forged := request(keys.Mock(keys.RS256))
 	unknown := request("other" + strings.TrimPrefix(secret, "mock"))
 	nameless := request(secret)
 	nameless.Header.Del("X-Key")

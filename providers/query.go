@@ -90,7 +90,8 @@ func appendParameters(names []string, places ...place) []string {
 		for _, f := range p.fields {
 			names = appendParameters(names, f.place)
 		}
-		if p = p.operand(); p.kind == inQuery {
+		p = p.operand()
+		if p.kind == inQuery {
 			names = append(names, p.name)
 		}
 	}
@@ -118,7 +119,8 @@ func (q *queryRules) addTo(items []Item, c *requestState) {
 		compared = append(compared, inbox.QueryParameter{Name: "/", Value: path})
 	}
 	for _, p := range inbox.ParseQuery(c.req.RawQuery) {
-		isData, isCompared := inSet(q.data, p.Name), p.Raw != "" && !inSet(q.ignored, p.Name)
+		isData := inSet(q.data, p.Name)
+		isCompared := p.Raw != "" && !inSet(q.ignored, p.Name)
 		switch {
 		case slices.Contains(q.signatures, p.Name):
 		case p.HasSecret(q.secrets):
@@ -133,17 +135,20 @@ func (q *queryRules) addTo(items []Item, c *requestState) {
 		case !isData && p.IsCredential() && !strings.Contains(p.Raw, ";"): // data may follow a semicolon
 			dropped = append(dropped, p.Name)
 		case !isData && (p.IsCredential() || p.MayBeCredential()):
-			if dropped = append(dropped, p.Name); isCompared {
+			dropped = append(dropped, p.Name)
+			if isCompared {
 				doubtful = append(doubtful, p)
 			}
 		default:
-			if stored = append(stored, p.Raw); isCompared {
+			stored = append(stored, p.Raw)
+			if isCompared {
 				compared = append(compared, p)
 			}
 		}
 	}
 	query, remarks, inID := strings.Join(stored, "&"), droppedRemarks(dropped), q.hashForID(compared, c)
-	hash, hashWithDoubtful := hashParameters(compared), hashParameters(append(compared, doubtful...))
+	hash := hashParameters(compared)
+	hashWithDoubtful := hashParameters(append(compared, doubtful...))
 	isBlank := (&inbox.Message{Body: c.req.Body}).HasBlankBody()
 	for i := range items {
 		item := &items[i]
@@ -205,9 +210,11 @@ func (item *Item) extendID(suffix string) {
 	if len(item.MessageID)+len(suffix) > inbox.MaxKey {
 		h := sha256.New()
 		h.Write([]byte(item.MessageID))
-		item.MessageID, item.Apart = rawID(h), ""
+		item.MessageID = rawID(h)
+		item.Apart = ""
 	}
-	item.MessageID, item.Apart = item.MessageID+suffix, item.Apart+suffix
+	item.MessageID = item.MessageID + suffix
+	item.Apart = item.Apart + suffix
 	item.FormerID, item.FormerIDIsSecret = "", false // earlier releases stored nothing for such a source
 }
 

@@ -236,7 +236,8 @@ func TestQueryTellsRequestsApart(t *testing.T) {
 func TestQueryInIDIsStable(t *testing.T) {
 	t.Parallel()
 	v := queryVerifier(t, inbox.Source{Provider: "none", QueryInID: true})
-	body, query := sha256.Sum256(nil), sha256.Sum256([]byte("2:id3:1015:topic7:payment"))
+	body := sha256.Sum256(nil)
+	query := sha256.Sum256([]byte("2:id3:1015:topic7:payment"))
 	want := "body:" + hex.EncodeToString(body[:]) + "~q" + hex.EncodeToString(query[:16])
 	if got := withQuery(t, v, "topic=payment&id=101", "", "").MessageID; got != want {
 		t.Errorf("the id is %s, want %s", got, want)

@@ -18,7 +18,8 @@ func signed(t *testing.T, provider, variant, body string) (*providers.Verifier, 
 		t.Fatal(err)
 	}
 	source.Variant = variant // "" is that of a stored source
-	v, draft := configure(t, source), providers.Draft{Now: now}
+	v := configure(t, source)
+	draft := providers.Draft{Now: now}
 	if body != "" {
 		draft.Body = []byte(body)
 	}

@@ -57,8 +57,12 @@ type requestState struct {
 
 // setBody sets the bytes that json and body places read.
 func (c *requestState) setBody(body []byte) {
-	c.body, c.scanned, c.valid = body, false, false
-	c.payload.read, c.asReceived, c.event = false, false, eventUnknown
+	c.body = body
+	c.scanned = false
+	c.valid = false
+	c.payload.read = false
+	c.asReceived = false
+	c.event = eventUnknown
 }
 
 // setReceived makes body places read the raw request body.
@@ -68,7 +72,10 @@ func (c *requestState) setReceived() {
 }
 
 // open stores the document that the scheme decrypted or took from a token.
-func (c *requestState) open(document []byte) { c.opened, c.openedValues = document, nil }
+func (c *requestState) open(document []byte) {
+	c.opened = document
+	c.openedValues = nil
+}
 
 // begin prepares c for a request.
 func (c *requestState) begin(r *Request) {
@@ -122,7 +129,8 @@ func (c *requestState) parameters(name string) []string {
 		// Parameters that can't be parsed are omitted.
 		var err error
 		c.query, err = url.ParseQuery(c.req.RawQuery)
-		c.queryParsed, c.queryBroken = true, err != nil
+		c.queryParsed = true
+		c.queryBroken = err != nil
 	}
 	return c.query[name]
 }

@@ -70,7 +70,8 @@ func (r *reader) value(req *requirement) func(node) {
 			return r.choice(to, members, &head{}, func() error { return nil })
 		})(n)
 		if len(choices) > 0 {
-			req.value, req.or = choices[0], choices[1:]
+			req.value = choices[0]
+			req.or = choices[1:]
 		}
 	}
 }
@@ -108,7 +109,7 @@ func (r *requirement) compile(b *compiler) func(*requestState) bool {
 	return func(c *requestState) bool {
 		c.unusableRaw = nil
 		// The requirement also applies if an unusable value makes the conditions under when undecidable.
-		return !all(when, c) && c.unusableRaw == nil || check(c)
+		return (!all(when, c) && c.unusableRaw == nil) || check(c)
 	}
 }
 
@@ -118,7 +119,8 @@ func (r *requirement) compileValue(b *compiler) textReader {
 	if len(r.or) == 0 {
 		return value
 	}
-	readings, skipsUnusable := []textReader{value}, b.skipsUnusable
+	readings := []textReader{value}
+	skipsUnusable := b.skipsUnusable
 	for _, t := range r.or {
 		readings = append(readings, t.compile(b))
 	}
@@ -161,7 +163,7 @@ func (r *requirement) compileCheck(b *compiler) func(*requestState) bool {
 		return func(c *requestState) bool {
 			c.unusableRaw = nil
 			text, ok := value(c)
-			return !ok && c.unusableRaw == nil || ok && strings.TrimSpace(text) == ""
+			return (!ok && c.unusableRaw == nil) || (ok && strings.TrimSpace(text) == "")
 		}
 	case r.amongOf != nil && r.amongOf.kind == inConfig && len(b.config[r.amongOf.name]) == 0:
 		return func(*requestState) bool { return true }

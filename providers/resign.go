@@ -52,7 +52,8 @@ func (s *spec) resignScheme() resign.Scheme {
 		}
 	case sig.scheme == "hmac", sig.scheme == "digest", sig.scheme == "paytm",
 		sig.scheme == "jwt-hs256" && s.sample.opened != "": // the claims come from the sample
-		scheme.Kind, scheme.HasPing = resign.SharedSecret, s.ping.body != ""
+		scheme.Kind = resign.SharedSecret
+		scheme.HasPing = s.ping.body != ""
 	case sig.isBearer():
 		scheme.Kind = resign.Token
 	}
@@ -134,7 +135,8 @@ func (s *spec) headerNames() (names []string) {
 		}
 	}
 	for _, p := range places {
-		if p = p.operand(); p.kind == inHeader {
+		p = p.operand()
+		if p.kind == inHeader {
 			names = append(append(names, p.name), p.others...)
 		}
 	}

@@ -32,7 +32,10 @@ func (s *resigner) compileKeys() {
 			}
 			for template := range max(len(ring.spec.signed), 1) { // a token has no template
 				one, spec := *ring, *ring.spec
-				one.spec, one.texts, one.ids, one.at = &spec, []string{text}, []string{ring.ids[i]}, []int{ring.at[i]}
+				one.spec = &spec
+				one.texts = []string{text}
+				one.ids = []string{ring.ids[i]}
+				one.at = []int{ring.at[i]}
 				spec.signature.key, spec.signature.otherKeys = format, nil
 				spec.signed = spec.signed[template:min(template+1, len(spec.signed))]
 				s.keys = append(s.keys, signingKey{
@@ -90,7 +93,7 @@ func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry
 	// the message is known to be the verified item, all signatures in it must still be valid. A token is the exception,
 	// because a sender who has it needs no forgery.
 	trusted := original.Trusted ||
-		original.SecretID != "" && (s.v.spec.signature.each == nil || original.IsItem || s.scheme.Kind == resign.PlainSecret)
+		(original.SecretID != "" && (s.v.spec.signature.each == nil || original.IsItem || s.scheme.Kind == resign.PlainSecret))
 	used := &signingKey{reading: -1}
 	if !trusted || len(s.keys) > 1 {
 		// The original signature shows how the provider reads the secret, and which template it signs.

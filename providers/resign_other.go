@@ -30,7 +30,7 @@ func (s *spec) readOtherSignatures(r *reader, n node) {
 			members[key] = other.members(r)[key]
 		}
 		r.object(element, members)
-		if sig := &other.signature; sig.scheme != "hmac" && sig.scheme != "digest" || sig.in == nil || sig.in.isOfBody() {
+		if sig := &other.signature; (sig.scheme != "hmac" && sig.scheme != "digest") || sig.in == nil || sig.in.isOfBody() {
 			r.fail(element, "needs a signature of the scheme hmac or digest, outside the body")
 		}
 	}
@@ -44,7 +44,8 @@ func (s *resigner) compileOthers(src *inbox.Source) error {
 			continue
 		}
 		r := &reader{}
-		other.secrets, other.identity = own.secrets, own.identity
+		other.secrets = own.secrets
+		other.identity = own.identity
 		v := other.compile(r, src.Secrets, nil)
 		if v == nil {
 			return errors.Join(r.errs...)
@@ -73,7 +74,8 @@ func (s *resigner) setSentAt(r *resign.Request, now time.Time) {
 		return
 	}
 	old, unit := "", "date"
-	if s.read(r, func(c *requestState) { old, _ = s.sentAt(c) }); old == "" {
+	s.read(r, func(c *requestState) { old, _ = s.sentAt(c) })
+	if old == "" {
 		return
 	}
 	if strings.Trim(old, "0123456789") == "" {

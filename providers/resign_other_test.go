@@ -67,7 +67,8 @@ func TestResignRenewsEveryTime(t *testing.T) {
 			if !strings.Contains(string(r.Body), want) {
 				t.Errorf("%s: the body is %s, want %s", name, r.Body, want)
 			}
-			sent.Body, sent.Now = r.Body, later
+			sent.Body = r.Body
+			sent.Now = later
 			if _, err := s.Verify(sent); err != nil {
 				t.Errorf("%s: Verify = %v", name, err)
 			}
@@ -85,7 +86,8 @@ func TestResignMakesOtherSignatures(t *testing.T) {
 	}
 	inHex, inBase64 := hex.EncodeToString, base64.StdEncoding.EncodeToString
 	sum := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
-	seconds, date := fmt.Sprint(now.Unix()), now.UTC().Format(time.RFC3339)
+	seconds := fmt.Sprint(now.Unix())
+	date := now.UTC().Format(time.RFC3339)
 	for _, c := range []struct{ provider, variant, version, header, want string }{
 		{"github", "", "", "X-Hub-Signature", inHex(mac(sha1.New, body))},
 		{"meta", "", "", "X-Hub-Signature", inHex(mac(sha1.New, body))},
@@ -101,7 +103,8 @@ func TestResignMakesOtherSignatures(t *testing.T) {
 		{"coinbase-business", "", "", "X-Hook0-Signature", inHex(mac(sha256.New, seconds+".content-type.a/b."+body))},
 	} {
 		s := newResignable(t, c.provider, "{}", func(s *inbox.Source) {
-			s.Variant, s.Secrets = c.variant, []inbox.Secret{"another-endpoints-secret", secret}
+			s.Variant = c.variant
+			s.Secrets = []inbox.Secret{"another-endpoints-secret", secret}
 			s.SecretInfo = inbox.DescribeSecrets(s.Secrets, nil, now)
 		})
 		r := &resign.Request{URL: url, Body: []byte(body), Header: http.Header{"Content-Type": {"a/b"}}}

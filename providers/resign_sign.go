@@ -91,7 +91,8 @@ func (s *resigner) signWith(r *resign.Request, keys [][]signingKey, mask bool, n
 		parts, texts = [][]byte{}, []string{}
 	)
 	s.readParts(r, func(c *requestState, part []byte) bool {
-		c.pairs, c.list = append(c.pairs[:0], field.pairs...), field.list
+		c.pairs = append(c.pairs[:0], field.pairs...)
+		c.list = field.list
 		c.open(opened)
 		var signatures []string
 		if signatures, err = s.signatures(c, keys); err == nil {
@@ -113,7 +114,7 @@ func (s *resigner) signWith(r *resign.Request, keys [][]signingKey, mask bool, n
 		} else {
 			sig.in.set(r, texts[i])
 			for _, also := range sig.also {
-				if also.kind == inJSON || also.kind == inHeader && r.Header[also.name] != nil {
+				if also.kind == inJSON || (also.kind == inHeader && r.Header[also.name] != nil) {
 					also.set(r, texts[i])
 				}
 			}
@@ -192,7 +193,8 @@ func (s *resigner) readParts(r *resign.Request, do func(c *requestState, part []
 			return
 		}
 		for part := range elements(array.raw) {
-			if c.setBody(part); !s.v.build.isUnsigned(c) && !do(c, part) {
+			c.setBody(part)
+			if !s.v.build.isUnsigned(c) && !do(c, part) {
 				return
 			}
 		}
@@ -255,10 +257,11 @@ func (s *resigner) readField(r *resign.Request) *signatureField {
 		f.pairs = slices.Clone(c.pairs)
 	})
 	if f.name == anyPair {
-		f.name, f.pairs = append(f.pairs, pair{name: "1"})[0].name, nil
+		f.name = append(f.pairs, pair{name: "1"})[0].name
+		f.pairs = nil
 	}
 	f.pairs = slices.DeleteFunc(f.pairs, func(p pair) bool {
-		return p.name == f.name || versionedPair.MatchString(p.name) && !s.isOther
+		return p.name == f.name || (versionedPair.MatchString(p.name) && !s.isOther)
 	})
 	for _, p := range s.v.spec.signedPlaces() {
 		if p.kind == ofHeaders && f.pair(p.name) < 0 {
@@ -288,7 +291,9 @@ func (f *signatureField) set(r *resign.Request, p place, text string) {
 
 // text returns the content of the signature's place.
 func (f *signatureField) text(sig *signatureSpec, signatures []string) string {
-	items, between, before := slices.Clone(f.list), sig.list.between, sig.prefix
+	items := slices.Clone(f.list)
+	between := sig.list.between
+	before := sig.prefix
 	if sig.pairs.name != "" {
 		items, between, before = nil, sig.pairs.between, f.name+sig.pairs.within+sig.prefix
 		for _, p := range f.pairs {

@@ -59,7 +59,8 @@ func (s *spec) secretReads(identities ...identitySpec) (reads []secretRead) {
 	add := func(setting string, places []place) {
 		for _, p := range places {
 			if read := (secretRead{setting, p.String()}); s.containsSecret(p) && !known[read] {
-				reads, known[read] = append(reads, read), true
+				reads = append(reads, read)
+				known[read] = true
 			}
 		}
 	}
@@ -195,7 +196,7 @@ func (c *Catalog) SignsOtherText(before, after *inbox.Source) bool {
 
 // carriesSecret reports whether requests contain the secret itself, or its first word as a key id.
 func (s *signatureSpec) carriesSecret() bool {
-	return s.scheme == "token" || s.keyID != nil && s.symmetric()
+	return s.scheme == "token" || (s.keyID != nil && s.symmetric())
 }
 
 func (s *signatureSpec) places() []*place {
@@ -207,7 +208,7 @@ func (s *signatureSpec) places() []*place {
 
 // isStored reports whether a token in this place becomes part of the stored message.
 func (p place) isStored() bool {
-	return p.isOfBody() || p.kind == inHeaders || p.kind == inHeader && p.name == "Content-Type"
+	return p.isOfBody() || p.kind == inHeaders || (p.kind == inHeader && p.name == "Content-Type")
 }
 
 // StandIn returns a Verifier for test events that treats requests like v. If requests carry the secret itself, the
@@ -216,7 +217,8 @@ func (v *Verifier) StandIn() (*Verifier, error) {
 	if v.spec.signature.scheme != "token" {
 		return v, nil
 	}
-	r, spec := &reader{}, v.spec
+	r := &reader{}
+	spec := v.spec
 	spec.secrets = nil // skip the sheet's rules for the format of secrets
 	standIn := spec.compile(r, []inbox.Secret{inbox.Secret(mockText(spec.signature.key)[0])}, v.keys.remote)
 	if len(r.errs) > 0 {

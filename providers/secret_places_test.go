@@ -39,7 +39,7 @@ func TestSecretPlacesAreRefused(t *testing.T) {
 		{"veeqo", `{"ordering_key": "{query:shop}"}`, ""},
 	} {
 		err := catalog.CheckSecretPlaces(&inbox.Source{Provider: tt.provider, Settings: json.RawMessage(tt.settings)})
-		if (err == nil) != (tt.want == "") || err != nil && !strings.Contains(err.Error(), "settings."+tt.want) {
+		if (err == nil) != (tt.want == "") || (err != nil && !strings.Contains(err.Error(), "settings."+tt.want)) {
 			t.Errorf("%s with %s: %v, want an error about %q", tt.provider, tt.settings, err, tt.want)
 		}
 	}
@@ -61,7 +61,8 @@ func TestStoredSecretPlacesAreHashed(t *testing.T) {
 			t.Fatal(err)
 		}
 		items[0].FormerID = "" // only looked up
-		if keys[items[0].OrderingKey] = true; strings.Contains(fmt.Sprint(items), "t0ken") || items[0].Remarks == nil {
+		keys[items[0].OrderingKey] = true
+		if strings.Contains(fmt.Sprint(items), "t0ken") || items[0].Remarks == nil {
 			t.Errorf("the message is %+v, want a remark and no token", items[0])
 		}
 	}

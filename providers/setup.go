@@ -79,7 +79,7 @@ func (c *Catalog) Setup(src *inbox.Source) sheetsetup.Facts {
 	})
 	// A key from the source's settings needs the secret only if it reads the decrypted message.
 	opens := configured.newStoredReader(configured.messageIdentity().storedKey(), nil).opens
-	if hasSecret || configured.keyChosen && !opens {
+	if hasSecret || (configured.keyChosen && !opens) {
 		facts.OrderNeeds = ""
 	}
 	return facts

@@ -169,11 +169,13 @@ func TestDividedElsewhere(t *testing.T) {
 				t.Fatal(err)
 			}
 			for header, lines := range r.Header {
-				text, body := lines[0], string(r.Body)
+				text := lines[0]
+				body := string(r.Body)
 				if text == "" || header == "Content-Type" { // which nobody signs
 					continue
 				}
-				last, end := len(text)-1, len(body)-1
+				last := len(text) - 1
+				end := len(body) - 1
 				for _, divided := range [][2]string{
 					{text[:last], text[last:] + body},
 					{text + body[:1], body[1:]},
@@ -284,7 +286,7 @@ func TestKeysOfSamples(t *testing.T) {
 	for _, name := range catalog.Names() {
 		p, _ := catalog.Provider(name)
 		for _, variant := range p.Variants {
-			if without[name+" "+variant.Name] != "" || variant.OrderingKey == "" && variant.BizKey == "" {
+			if without[name+" "+variant.Name] != "" || (variant.OrderingKey == "" && variant.BizKey == "") {
 				continue
 			}
 			source, err := mocksource.Shared(catalog, name, variant.Name)
@@ -393,7 +395,7 @@ func TestSecondKeyFormat(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if items, err := polar.Verify(r); (err != nil) != tt.refused || err == nil && items[0].Secret != tt.secret {
+		if items, err := polar.Verify(r); (err != nil) != tt.refused || (err == nil && items[0].Secret != tt.secret) {
 			t.Errorf("%+v: Verify = %+v, %v", tt, items, err)
 		}
 	}

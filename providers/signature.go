@@ -33,7 +33,8 @@ func (p pairsSpec) parse(pairs []pair, text string) ([]pair, bool) {
 	for item := range strings.SplitSeq(text, p.between) {
 		if p.between == "," {
 			// White space and empty elements around commas are ignored (RFC 9110, section 5.6.1).
-			if item = strings.TrimSpace(item); item == "" {
+			item = strings.TrimSpace(item)
+			if item == "" {
 				continue
 			}
 		}
@@ -323,8 +324,10 @@ func (s *hmacScheme) matches(c *requestState) Reason {
 				continue
 			}
 			reason = SignatureMismatch
-			if c.sum = mac.Sum(c.sum[:0]); c.isCandidate(c.sum) {
-				c.key, reason = i, ""
+			c.sum = mac.Sum(c.sum[:0])
+			if c.isCandidate(c.sum) {
+				c.key = i
+				reason = ""
 				break
 			}
 		}
@@ -374,7 +377,8 @@ func (s *digestScheme) matches(c *requestState) Reason {
 				continue
 			}
 			reason = SignatureMismatch
-			if c.sum = digest.Sum(c.sum[:0]); c.isCandidate(c.sum) {
+			c.sum = digest.Sum(c.sum[:0])
+			if c.isCandidate(c.sum) {
 				c.key = i
 				return ""
 			}
@@ -427,7 +431,7 @@ type tokenScheme struct {
 
 func (s *tokenScheme) matches(c *requestState) Reason {
 	for i, token := range s.tokens {
-		if c.allows(i) && (c.isCandidate(token) || s.granted != nil && c.isCandidate(s.granted[i])) {
+		if c.allows(i) && (c.isCandidate(token) || (s.granted != nil && c.isCandidate(s.granted[i]))) {
 			c.key = i
 			return ""
 		}

@@ -27,7 +27,7 @@ func (s *spec) unsignedUses() []unsignedUse {
 	var uses []unsignedUse
 	byPlace := map[string]int{} // indexes of uses
 	add := func(key string, p place) {
-		if s.isSigned(p) || s.unsigned && s.origin(p).isOfBody() {
+		if s.isSigned(p) || (s.unsigned && s.origin(p).isOfBody()) {
 			return
 		}
 		p = p.operand()
@@ -66,7 +66,7 @@ func (s *spec) unsignedUses() []unsignedUse {
 
 // signsNothing reports whether the scheme covers no part of a request.
 func (s *spec) signsNothing() bool {
-	return s.signature.scheme == "none" || s.signature.isBearer() && !s.isSigned(place{kind: inBody})
+	return s.signature.scheme == "none" || (s.signature.isBearer() && !s.isSigned(place{kind: inBody}))
 }
 
 // operand returns the place in the request from which p's text is derived.
@@ -79,7 +79,8 @@ func (p place) operand() place {
 
 // origin is like operand, but resolves a payload place to the place that contains the payload.
 func (s *spec) origin(p place) place {
-	if p = p.operand(); p.kind == inPayload && s.payload.in != nil {
+	p = p.operand()
+	if p.kind == inPayload && s.payload.in != nil {
 		return *s.payload.in
 	}
 	return p
@@ -149,7 +150,7 @@ func (s *spec) protects(signed, p place) bool {
 // requiresListed reports whether a request that has the place must also name it in the list of signed fields.
 func (s *spec) requiresListed(list, p place, name string) bool {
 	return slices.ContainsFunc(s.require, func(r requirement) bool {
-		always := r.when == nil || len(r.when) == 1 && r.when[0].present == "true" && r.when[0].value.is(p)
+		always := r.when == nil || (len(r.when) == 1 && r.when[0].present == "true" && r.when[0].value.is(p))
 		return always && r.value.is(list) && r.matches != nil && r.matches.MatchString(name) && !r.matches.MatchString("-")
 	})
 }

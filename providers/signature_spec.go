@@ -48,15 +48,18 @@ func (s *signatureSpec) members(r *reader) map[string]func(node) {
 		"algorithm": r.word(&s.algorithm, slices.Sorted(maps.Keys(hashes))...),
 		"key": func(n node) {
 			var formats []string
-			if r.words(&formats, keyNames()...)(n); len(formats) == 0 {
+			r.words(&formats, keyNames()...)(n)
+			if len(formats) == 0 {
 				r.fail(n, "must not be empty")
 				return
 			}
-			s.key, s.otherKeys = formats[0], formats[1:]
+			s.key = formats[0]
+			s.otherKeys = formats[1:]
 		},
 		"key_id": r.place(&s.keyID, fieldPlaces),
 		"jwks": func(n node) {
-			if r.text(&s.jwks)(n); n.kind == kindScalar && !strings.HasPrefix(s.jwks, "https://") {
+			r.text(&s.jwks)(n)
+			if n.kind == kindScalar && !strings.HasPrefix(s.jwks, "https://") {
 				r.fail(n, "must be an https URL")
 			}
 		},
@@ -72,8 +75,10 @@ func (s *signatureSpec) members(r *reader) map[string]func(node) {
 		},
 		"prefix": func(n node) {
 			var prefixes []string
-			if r.oneOrMore(&prefixes)(n); len(prefixes) > 0 {
-				s.prefix, s.prefixes = prefixes[0], prefixes[1:]
+			r.oneOrMore(&prefixes)(n)
+			if len(prefixes) > 0 {
+				s.prefix = prefixes[0]
+				s.prefixes = prefixes[1:]
 			}
 		},
 		"pairs": func(n node) {
@@ -145,7 +150,8 @@ func (s *timestampSpec) members(r *reader) map[string]func(node) {
 			s.ignoreAhead = word == "ignore"
 		},
 		"tolerance": func(n node) {
-			if s.off = n.text == "off"; !s.off {
+			s.off = n.text == "off"
+			if !s.off {
 				r.duration(&s.tolerance)(n)
 			}
 		},

@@ -131,7 +131,8 @@ func (s *spec) readSecrets(r *reader) func(node) {
 		for i, f := range n.fields {
 			s.secrets[i].name = f.name
 			if f.value.kind == kindObject {
-				if r.object(f.value, s.secrets[i].members(r)); s.secrets[i].about == "" {
+				r.object(f.value, s.secrets[i].members(r))
+				if s.secrets[i].about == "" {
 					r.fail(f.value, "needs about: what the secret is and where to find it")
 				}
 				continue

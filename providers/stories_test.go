@@ -85,7 +85,7 @@ func checkCovered(t *testing.T, p *providers.Provider, v providers.Variant, mess
 		source.LookupKeys = []string{key}
 		read, err := embedded(t).LookupKeys(source)
 		hasValue := func(m *inbox.Message) bool { return len(read(m)) > 0 }
-		if err != nil || !slices.Contains(former.LookupKeys, key) && !slices.ContainsFunc(messages, hasValue) {
+		if err != nil || (!slices.Contains(former.LookupKeys, key) && !slices.ContainsFunc(messages, hasValue)) {
 			t.Errorf("%s: the lookup key %s has no value in any story: %v", v.Name, key, err)
 		}
 	}
@@ -124,10 +124,12 @@ func checkOrder(t *testing.T, p *providers.Provider, s story) {
 	if len(s.Events)+len(s.Unordered) < 2 {
 		t.Fatal("a story needs two events")
 	}
-	source, key := s.source(t, p, s.Variant), ""
+	source := s.source(t, p, s.Variant)
+	key := ""
 	events := play(t, source, s.Events, 1)
 	for i, e := range events {
-		if key = events[0].OrderingKey; e.OrderingKey == "" || e.OrderingKey != key {
+		key = events[0].OrderingKey
+		if e.OrderingKey == "" || e.OrderingKey != key {
 			t.Errorf("event %d, %s, has the key %q, and the first has %q", i+1, e.MessageType, e.OrderingKey, key)
 		}
 	}
@@ -153,7 +155,8 @@ func checkOrder(t *testing.T, p *providers.Provider, s story) {
 // for each variant and former key.
 func checkOnlyOrderChanges(t *testing.T, p *providers.Provider, s story, newKeys map[[2]string]string) {
 	before, replaces := replaced(p, s.Variant)
-	catalog, all := embedded(t), slices.Concat(s.Events, s.Unordered)
+	catalog := embedded(t)
+	all := slices.Concat(s.Events, s.Unordered)
 	ownKey := catalog.OwnKey(s.source(t, p, s.Variant))
 	if ownKey == nil || !replaces {
 		return
@@ -182,7 +185,8 @@ func checkOnlyOrderChanges(t *testing.T, p *providers.Provider, s story, newKeys
 			continue
 		}
 		at := [2]string{s.Variant, was.OrderingKey}
-		if newKeys[at] = cmp.Or(newKeys[at], e.OrderingKey); newKeys[at] != e.OrderingKey {
+		newKeys[at] = cmp.Or(newKeys[at], e.OrderingKey)
+		if newKeys[at] != e.OrderingKey {
 			t.Errorf("%s: events that shared the key %q now have %q and %q",
 				e.MessageType, was.OrderingKey, newKeys[at], e.OrderingKey)
 		}
@@ -219,7 +223,8 @@ func (s story) source(t *testing.T, p *providers.Provider, variant string) *inbo
 
 // play returns the messages that a source stores for the events of one customer.
 func play(t *testing.T, source *inbox.Source, events []storyEvent, customer int) (messages []*inbox.Message) {
-	v, fill := configure(t, source), strings.NewReplacer("$n", strconv.Itoa(customer)).Replace
+	v := configure(t, source)
+	fill := strings.NewReplacer("$n", strconv.Itoa(customer)).Replace
 	for i, e := range events {
 		sample := e.Sample
 		sample.Body, sample.Payload = fill(sample.Body), fill(sample.Payload)

@@ -102,7 +102,7 @@ func (t template) String() string {
 // has reports whether one of the template's places satisfies the condition.
 func (t template) has(condition func(place) bool) bool {
 	return slices.ContainsFunc(t, func(p part) bool {
-		return p.isPlace() && condition(p.place) || p.optional.has(condition)
+		return (p.isPlace() && condition(p.place)) || p.optional.has(condition)
 	})
 }
 
@@ -150,7 +150,7 @@ func (p part) compile(b *compiler) textReader {
 //   - A place contains the separator that follows it: "a:b" and "c" would equal "a" and "b:c".
 func (t template) compileKey(b *compiler) textReader {
 	readings := make([]textReader, len(t))
-	alone := len(t) == 1 || len(t) == 2 && t[0].head != nil
+	alone := len(t) == 1 || (len(t) == 2 && t[0].head != nil)
 	for i, part := range t {
 		read := part.compile(b)
 		readings[i] = read
@@ -164,7 +164,8 @@ func (t template) compileKey(b *compiler) textReader {
 			}
 		}
 		if part.isPlace() && len(t) > 1 { // usable checks a template with a single place
-			plain, last := readings[i], i+1 == len(t)
+			plain := readings[i]
+			last := i+1 == len(t)
 			readings[i] = func(c *requestState) (string, bool) {
 				text, ok := plain(c)
 				switch {

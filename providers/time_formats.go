@@ -82,7 +82,8 @@ func parseEventTime(unit, text string) (time.Time, bool) {
 		return parseNumber(text)
 	}
 	if iso := isoTime.FindStringSubmatch(text); iso != nil && !isDigits(text) {
-		seconds, zone := cmp.Or(iso[6], "00"), "Z"
+		seconds := cmp.Or(iso[6], "00")
+		zone := "Z"
 		if iso[8] != "" {
 			zone = iso[8] + cmp.Or(iso[9], "00")
 		}

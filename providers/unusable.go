@@ -26,7 +26,8 @@ func (v value) isEmpty() bool {
 // unusable records that the current place has unusable content, and returns no value.
 func (c *requestState) unusable(why flaw, raw []byte) (string, bool) {
 	c.flaw = why
-	if c.unusableRaw = raw; raw == nil {
+	c.unusableRaw = raw
+	if raw == nil {
 		c.unusableRaw = []byte{}
 	}
 	return "", false
@@ -45,7 +46,8 @@ func (c *requestState) clearIfOthersMissing(others []textReader) {
 			return
 		}
 	}
-	c.unusableRaw, c.flaw = raw, why
+	c.unusableRaw = raw
+	c.flaw = why
 }
 
 // textOf returns the text of a document's value.
@@ -56,7 +58,8 @@ func (c *requestState) textOf(v value, doc []byte, valid bool) (string, bool) {
 	text, ok := v.text()
 	switch {
 	case ok && text != "":
-		c.readRaw, c.readText = v.raw, text
+		c.readRaw = v.raw
+		c.readText = text
 		return text, true
 	case v.kind == valueAmbiguous:
 		return c.unusable(flawTwice, doc) // other parsers may pick either value

@@ -145,7 +145,8 @@ func TestUnclear(t *testing.T) {
 			v := unverified(t, tt.settings)
 			var ids []string
 			for _, r := range []request{tt.first, tt.second, tt.first} {
-				if r.Header = r.Header.Clone(); r.Header == nil {
+				r.Header = r.Header.Clone()
+				if r.Header == nil {
 					r.Header = http.Header{}
 				}
 				r.Header.Set("X-Id", "1")
@@ -254,7 +255,7 @@ func FuzzStrangers(f *testing.F) {
 		first, some := says(bodies[0])
 		second, too := says(bodies[1])
 		valid := json.Valid([]byte(bodies[0])) && json.Valid([]byte(bodies[1]))
-		if !valid || hides(bodies[0]) || hides(bodies[1]) || x == y || !some && !too || first == second && first != nil {
+		if !valid || hides(bodies[0]) || hides(bodies[1]) || x == y || (!some && !too) || (first == second && first != nil) {
 			return
 		}
 		for i, v := range verifiers {

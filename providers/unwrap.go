@@ -48,7 +48,8 @@ func (c *Catalog) ReadEvent(src *inbox.Source, contentType string, body []byte) 
 	case s.signature.scheme == "wechatpay":
 		return s.decryptResource(outer, src.Secrets)
 	case s.signature.scheme == "app-store":
-		wrapped.encoding, in = encodingJWS, s.signature.in
+		wrapped.encoding = encodingJWS
+		in = s.signature.in
 	case s.signature.scheme == "sns" && in == nil:
 		in = &place{kind: inJSON, path: []step{{"Message", -1}}}
 	}
@@ -144,8 +145,10 @@ func childOf(parent document.JSON, s step) any {
 			name, ok := document.Unquote(quoted)
 			wanted = ok && name == s.name
 		}
-		if index++; wanted {
-			if found = append(found, child); len(found) > 1 {
+		index++
+		if wanted {
+			found = append(found, child)
+			if len(found) > 1 {
 				return Twice
 			}
 		}

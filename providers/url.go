@@ -36,7 +36,8 @@ func (s anyOrderScheme) matches(c *requestState) Reason {
 	for _, url := range reordered(sent.URL) {
 		signed := *sent
 		signed.URL = url
-		if c.req = &signed; s.scheme.matches(c) == "" {
+		c.req = &signed
+		if s.scheme.matches(c) == "" {
 			return ""
 		}
 	}

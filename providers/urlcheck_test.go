@@ -8,12 +8,13 @@ import (
 )
 
 func TestURLCheck(t *testing.T) {
-	on, off := noneWith(t, `{"url_check": true}`), noneWith(t, `{"url_check": false}`)
+	on := noneWith(t, `{"url_check": true}`)
+	off := noneWith(t, `{"url_check": false}`)
 	for method, want := range map[string]bool{
 		http.MethodGet: true, http.MethodHead: true, http.MethodPost: false, http.MethodPut: false,
 	} {
 		greeting, err := on.Handshake(&providers.Request{Method: method})
-		if err != nil || (greeting != nil) != want || want && greeting.Answer.Status != http.StatusOK {
+		if err != nil || (greeting != nil) != want || (want && greeting.Answer.Status != http.StatusOK) {
 			t.Errorf("%s: Handshake = %+v, %v", method, greeting, err)
 		}
 		if greeting, err := off.Handshake(&providers.Request{Method: method}); greeting != nil || err != nil {

@@ -248,7 +248,8 @@ func (v *Verifier) split(c *requestState) ([]Item, Reason) {
 		c.detail = "the body has no array of items at " + v.spec.items.in.String()
 		return nil, MalformedBody
 	}
-	count, decoded := array.countItems(), c.isDecoded()
+	count := array.countItems()
+	decoded := c.isDecoded()
 	if count == 0 {
 		// A 2xx must mean that something was stored, and some vendors test a URL with an empty array.
 		return v.single(c)
@@ -273,7 +274,9 @@ func (v *Verifier) split(c *requestState) ([]Item, Reason) {
 			c.detail = v.whichItems(c, array, len(items)+1)
 			return nil, reason
 		}
-		item.Part, item.Decoded, item.Envelope = true, decoded, envelope
+		item.Part = true
+		item.Decoded = decoded
+		item.Envelope = envelope
 		items = append(items, item)
 	}
 	return items, ""
@@ -282,7 +285,8 @@ func (v *Verifier) split(c *requestState) ([]Item, Reason) {
 // item reads one message from c's current body. body is the bytes to store.
 func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reason) {
 	c.remarks = nil
-	item, unsigned := Item{Body: body, Secret: -1, Compared: as.compared, TypeRule: as.typeRule}, false
+	item := Item{Body: body, Secret: -1, Compared: as.compared, TypeRule: as.typeRule}
+	unsigned := false
 	if v.authentic != nil {
 		unsigned = c.unsigned && (v.array == nil || v.build.isUnsigned(c))
 		if c.key >= 0 && !unsigned {
@@ -303,7 +307,8 @@ func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reaso
 	if as.unhashed != nil {
 		remarks := c.remarks
 		if former, _, _ := as.unhashed.messageID(c); former != "" && former != item.MessageID {
-			item.FormerID, item.FormerIDIsSecret = former, true
+			item.FormerID = former
+			item.FormerIDIsSecret = true
 		}
 		c.remarks = remarks
 	}
@@ -311,14 +316,16 @@ func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reaso
 	item.MessageType, _ = as.kind(c)
 	if unsigned {
 		// Anyone could have sent this message. So it gets no keys: it must not block or replace another message.
-		item.OwnMessage, item.Remarks = true, c.remarks
+		item.OwnMessage = true
+		item.Remarks = c.remarks
 		return item, ""
 	}
 	item.OrderingKey, _ = as.order(c)
 	item.EventTime = as.occurred(c)
 	if v.isOnceOnly(item.MessageType) {
 		if key, ok := as.bizKey(c); ok {
-			item.BizKey, item.BizScope = key, v.spec.identity.bizKey.scope
+			item.BizKey = key
+			item.BizScope = v.spec.identity.bizKey.scope
 		}
 	}
 	item.Remarks, item.Scan = c.remarks, v.keepScan(c)

@@ -425,16 +425,19 @@ func TestFields(t *testing.T) {
 		MessageID: "evt_1", MessageType: "payment_intent.succeeded", OrderingKey: "pi_1", BizKey: "pi_1/succeeded",
 		EventTime: time.Unix(1796039995, 0),
 	}
-	if item.Body = nil; !equal(item, want) {
+	item.Body = nil
+	if !equal(item, want) {
 		t.Errorf("item = %+v, want %+v", item, want)
 	}
 	item = sign(`{"id":"evt_2","type":"charge.failed","created":"soon","data":{"object":{"id":"ch_1","status":"failed"}}}`)
 	want = providers.Item{MessageID: "evt_2", MessageType: "charge.failed", OrderingKey: "ch_1"}
-	if item.Body = nil; !equal(item, want) {
+	item.Body = nil
+	if !equal(item, want) {
 		t.Errorf("item = %+v, want %+v", item, want)
 	}
 	item = sign(`{"id":"evt_3"}`)
-	if item.Body = nil; !equal(item, providers.Item{MessageID: "evt_3"}) {
+	item.Body = nil
+	if !equal(item, providers.Item{MessageID: "evt_3"}) {
 		t.Errorf("item = %+v, want the id alone", item)
 	}
 }

@@ -37,7 +37,7 @@ func (s *spec) dropUnusedIdentity() {
 // leavesBodyUnsigned reports whether a request's signature is also valid for another body.
 func (s *spec) leavesBodyUnsigned() bool {
 	isJWT := strings.HasPrefix(s.signature.scheme, "jwt-")
-	return s.unsigned || isJWT && !s.isSigned(place{kind: inBody})
+	return s.unsigned || (isJWT && !s.isSigned(place{kind: inBody}))
 }
 
 // needsPathToken reports whether the signature alone doesn't stop every forgery.
@@ -59,7 +59,7 @@ func (s *sheet) repeatWarning(of *spec) []string {
 	isHash := func(t template) bool {
 		return t.has(place.isBodyHash) && !t.has(func(p place) bool { return !p.isOfBody() })
 	}
-	if !slices.Contains(s.settings, "message_id") || len(ids) > 0 && !slices.ContainsFunc(ids, isHash) {
+	if !slices.Contains(s.settings, "message_id") || (len(ids) > 0 && !slices.ContainsFunc(ids, isHash)) {
 		return nil
 	}
 	return []string{"With the body's hash as the id, a repeated body is a duplicate and isn't delivered. If the sender " +
@@ -154,7 +154,8 @@ func (r *reader) placeNames(to *[]string, allowed []placeKind) func(node) {
 		*to = nil
 		for _, element := range n.list {
 			var p *place
-			if r.place(&p, allowed)(element); p != nil {
+			r.place(&p, allowed)(element)
+			if p != nil {
 				*to = append(*to, p.String())
 			}
 		}

@@ -68,7 +68,8 @@ func SetHeader(h http.Header, name, value string) {
 	if values := h[name]; slices.ContainsFunc(values, func(v string) bool { return v != value }) {
 		h[displacedPrefix+name] = append(h[displacedPrefix+name], values...)
 	}
-	if delete(h, name); value != "" {
+	delete(h, name)
+	if value != "" {
 		h[name] = []string{value}
 	}
 }

@@ -19,7 +19,8 @@ func TestAddHeader(t *testing.T) {
 		{":tombstone", "1", "%3atombstone"},
 		{"", "x", "%"},
 	} {
-		h, want := http.Header{}, http.Header{tt.want: {tt.value}}
+		h := http.Header{}
+		want := http.Header{tt.want: {tt.value}}
 		AddHeader(h, tt.name, tt.value)
 		if !maps.EqualFunc(h, want, func(a, b []string) bool { return a[0] == b[0] }) {
 			t.Errorf("AddHeader(%q, %q) = %v, want %v", tt.name, tt.value, h, want)
@@ -30,7 +31,8 @@ func TestAddHeader(t *testing.T) {
 func TestAddHeaderEscapesLines(t *testing.T) {
 	t.Parallel()
 	h := http.Header{}
-	if AddHeader(h, "x", "a\r\nb"); h.Get("X") != ":YQ0KYg==:" {
+	AddHeader(h, "x", "a\r\nb")
+	if h.Get("X") != ":YQ0KYg==:" {
 		t.Errorf("AddHeader = %q", h)
 	}
 }

@@ -114,7 +114,8 @@ func parse(header http.Header, body []byte) (_ *Delivery, err error) {
 // the secrets (whsec_…), and its timestamp must be within five minutes of the local clock. If no secret is given,
 // verification fails.
 func Verify(header http.Header, body []byte, secrets ...string) error {
-	id, timestamp := header.Get("webhook-id"), header.Get("webhook-timestamp")
+	id := header.Get("webhook-id")
+	timestamp := header.Get("webhook-timestamp")
 	seconds, err := strconv.ParseInt(timestamp, 10, 64)
 	if err != nil || time.Since(time.Unix(seconds, 0)).Abs() > tolerance {
 		return ErrTimestamp

@@ -232,11 +232,13 @@ func (r *workerRun) reportResults(ctx context.Context) {
 			batch, size = append(batch, next), size+next.maxSize()
 		}
 		// A request may name a delivery only once; see claimBatches.
-		start, inRequest := 0, make(map[string]bool)
+		start := 0
+		inRequest := make(map[string]bool)
 		for i, res := range batch {
 			if inRequest[res.ID] {
 				r.sendResults(ctx, batch[start:i])
-				start, inRequest = i, make(map[string]bool)
+				start = i
+				inRequest = make(map[string]bool)
 			}
 			inRequest[res.ID] = true
 		}
@@ -315,7 +317,8 @@ func (r *workerRun) claimBatches() (batches [][]pulled.Claim) {
 	var inBatch map[string]bool
 	for c := range r.leases {
 		if inBatch == nil || inBatch[c.ID] || len(inBatch) == maxItems {
-			batches, inBatch = append(batches, nil), make(map[string]bool)
+			batches = append(batches, nil)
+			inBatch = make(map[string]bool)
 		}
 		last := len(batches) - 1
 		batches[last], inBatch[c.ID] = append(batches[last], c), true

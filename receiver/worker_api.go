@@ -98,7 +98,7 @@ func isRefusal(err error) bool {
 func (w *Worker) check() error {
 	u, err := url.Parse(w.URL)
 	switch {
-	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
+	case err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "":
 		return errors.New("receiver: Worker.URL must be the http or https URL of inboxd's operators' listener")
 	case strings.TrimSpace(w.Token) == "" || w.Handler == "":
 		return errors.New("receiver: Worker.Token and Worker.Handler must be set")

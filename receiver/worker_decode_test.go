@@ -21,7 +21,8 @@ func TestPollIsDecodedAsByEncodingJSON(t *testing.T) {
 	} {
 		text := []byte(`{"items":[` + items + `],"lease_seconds":30}`)
 		var got, want pulled.Response
-		err, wantErr := got.Decode(text), json.Unmarshal(text, &want)
+		err := got.Decode(text)
+		wantErr := json.Unmarshal(text, &want)
 		if !reflect.DeepEqual(err, wantErr) || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %+v and %v, want %+v and %v", name, got, err, want, wantErr)
 		}

@@ -42,7 +42,8 @@ func (f *fakeAPI) RoundTrip(r *http.Request) (*http.Response, error) {
 	for _, item := range in.Items {
 		ids[item["id"]] = true
 	}
-	w, operation := httptest.NewRecorder(), path.Base(r.URL.Path)
+	w := httptest.NewRecorder()
+	operation := path.Base(r.URL.Path)
 	f.mu.Lock()
 	out := map[string]any{"lease_seconds": 30, "lost": f.lost}
 	failures := f.failures[operation]
@@ -50,7 +51,8 @@ func (f *fakeAPI) RoundTrip(r *http.Request) (*http.Response, error) {
 	case len(failures) > 0:
 		f.failures[operation] = failures[1:]
 		w.WriteHeader(failures[0])
-		out, operation = map[string]any{"detail": "as the test wants"}, ""
+		out = map[string]any{"detail": "as the test wants"}
+		operation = ""
 	case len(ids) < len(in.Items):
 		w.WriteHeader(http.StatusUnprocessableEntity)
 		out = map[string]any{"detail": "an id must occur only once in a request"}
@@ -96,7 +98,10 @@ func (f *fakeAPI) run(
 	for _, body := range bodies {
 		f.due <- body
 	}
-	w.URL, w.Token, w.Handler, w.Client = "http://inboxd.test", "token", "worker", &http.Client{Transport: f}
+	w.URL = "http://inboxd.test"
+	w.Token = "token"
+	w.Handler = "worker"
+	w.Client = &http.Client{Transport: f}
 	w.OnError = func(err error) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -182,7 +187,8 @@ func TestWorkerLeases(t *testing.T) {
 		f := &fakeAPI{lost: []string{"lost"}}
 		worker := receiver.Worker{Timeout: 95 * time.Second}
 		err := f.run(t, worker, time.Hour, func(ctx context.Context, d *receiver.Delivery) error {
-			if <-ctx.Done(); bytes.Equal(d.Body, []byte("slow")) {
+			<-ctx.Done()
+			if bytes.Equal(d.Body, []byte("slow")) {
 				time.Sleep(10 * time.Minute) // the lease must not be extended after the timeout
 			}
 			return context.Cause(ctx)

@@ -131,7 +131,7 @@ func (r *relay) Current() *inbox.Snapshot {
 // claimable reports whether tasks may be claimed now. track is one of the two pseudo-handlers that the processor
 // claims for: that of ordered tasks, or that of unordered tasks.
 func (r *relay) claimable(track *inbox.Handler) bool {
-	return !r.unavailable.Load() && (track.ID == inbox.PlainTasks || r.orderedEnabled.Load() && r.ordered.Load() == 0)
+	return !r.unavailable.Load() && (track.ID == inbox.PlainTasks || (r.orderedEnabled.Load() && r.ordered.Load() == 0))
 }
 
 // Claim claims tasks from the outbox and keeps count of the ordered ones.
@@ -167,7 +167,8 @@ func (r *relay) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*
 	if err != nil || !slices.ContainsFunc(claims, func(c inbox.Claim) bool { return c.Handler == inbox.OrderedTasks }) {
 		return messages, err
 	}
-	groups, byKey := make(map[int64]*group), make(map[string]*group)
+	groups := make(map[int64]*group)
+	byKey := make(map[string]*group)
 	for _, c := range claims {
 		m := messages[c.Message]
 		if c.Handler != inbox.OrderedTasks || m == nil || m.Body == nil {
@@ -215,7 +216,8 @@ func (r *relay) Forward(ctx context.Context, h *inbox.Handler, _ string, c inbox
 	case err == nil:
 		result.Verdict = inbox.VerdictDone
 	case errors.Is(err, inbox.ErrRefused):
-		result.Verdict, result.Class = inbox.VerdictPermanent, inbox.ClassRequest
+		result.Verdict = inbox.VerdictPermanent
+		result.Class = inbox.ClassRequest
 		result.Error = "the inbox can't store the event: " + whyRefused(m)
 	default:
 		// The inbox is unavailable. The event is not to blame, so this doesn't use up a retry.
@@ -250,7 +252,8 @@ func (r *relay) commit(ctx context.Context, messages []inbox.Message) []error {
 		return errs
 	}
 	for i := range messages {
-		if errs[i] = r.commit(ctx, messages[i:i+1])[0]; errs[i] != nil && !errors.Is(errs[i], inbox.ErrRefused) {
+		errs[i] = r.commit(ctx, messages[i:i+1])[0]
+		if errs[i] != nil && !errors.Is(errs[i], inbox.ErrRefused) {
 			for j := range errs[i:] {
 				errs[i+j] = errs[i] // later messages must not be stored before this one
 			}

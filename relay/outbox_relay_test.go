@@ -40,7 +40,8 @@ func (f *fakeOutbox) Claim(
 	for _, w := range wants {
 		for w.HandlerID == inbox.OrderedTasks && len(claims) < w.Free && len(f.waiting) > 0 {
 			m := f.waiting[0]
-			f.waiting, f.claimed[m.ID] = f.waiting[1:], m
+			f.waiting = f.waiting[1:]
+			f.claimed[m.ID] = m
 			claims = append(claims, inbox.Claim{
 				DeliveryID: inbox.DeliveryID{Message: m.ID, Handler: w.HandlerID}, Token: token, MaxRetryCount: 5,
 			})
@@ -51,7 +52,8 @@ func (f *fakeOutbox) Claim(
 	}
 	f.claims++
 	if f.lost {
-		f.lost, f.foreign = false, true
+		f.lost = false
+		f.foreign = true
 		return nil, time.Time{}, inbox.ErrUnavailable
 	}
 	return claims, time.Now(), nil
@@ -71,7 +73,8 @@ func (f *fakeOutbox) Record(_ context.Context, _ string, results []inbox.Result)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, r := range results {
-		if f.ended[r.Message] = r.Verdict; r.Verdict == inbox.VerdictRelease {
+		f.ended[r.Message] = r.Verdict
+		if r.Verdict == inbox.VerdictRelease {
 			f.waiting = append(f.waiting, f.claimed[r.Message])
 		}
 		delete(f.claimed, r.Message)
@@ -210,7 +213,8 @@ func later(d time.Duration) {
 
 func TestOrderedBatchesFollowEachOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		outbox, slow := newFakeOutbox(), make(chan struct{})
+		outbox := newFakeOutbox()
+		slow := make(chan struct{})
 		to := &fakeInbox{accept: func(name string) error {
 			if name == "a1" {
 				<-slow
@@ -254,7 +258,8 @@ func TestRelayLeavesOutWhatIsRefused(t *testing.T) {
 // The inbox is unavailable for longer than a claim may wait for it.
 func TestRelayWaitsForTheInbox(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		outbox, back := newFakeOutbox(), time.Now().Add(time.Minute)
+		outbox := newFakeOutbox()
+		back := time.Now().Add(time.Minute)
 		to := &fakeInbox{accept: func(string) error {
 			if time.Now().Before(back) {
 				return errors.Join(errors.New("away"), inbox.ErrUnavailable)

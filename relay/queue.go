@@ -167,7 +167,8 @@ func (r *reader) setProblem(ctx context.Context, problem string) {
 			r.log.Info().Msg("reading from the queue has resumed")
 		}
 	case r.problem.Swap(&problem) == nil:
-		r.since, r.countAt = time.Now(), time.Time{}
+		r.since = time.Now()
+		r.countAt = time.Time{}
 		r.log.Warn().Str("error", problem).Msg("can't move messages from the queue to the inbox; retrying")
 	}
 }

@@ -123,7 +123,9 @@ func startReader(t *testing.T, owner string, store *sharedStore, q queue.Reader)
 
 func TestOneInstanceReads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, a, b := &sharedStore{}, &watchedQueue{}, &watchedQueue{}
+		store := &sharedStore{}
+		a := &watchedQueue{}
+		b := &watchedQueue{}
 		reads := func(when string, wantA, wantB bool) {
 			t.Helper()
 			if a.reading.Load() != wantA || b.reading.Load() != wantB {
@@ -161,7 +163,8 @@ func TestOneInstanceReads(t *testing.T) {
 
 func TestLeasePassesToInstanceThatReachesTheBroker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, b := &sharedStore{}, &watchedQueue{}
+		store := &sharedStore{}
+		b := &watchedQueue{}
 		first, _ := startReader(t, "a", store, &watchedQueue{broken: true})
 		second, _ := startReader(t, "b", store, b)
 		later(handOverAfter / 2)
@@ -181,7 +184,9 @@ func (*balancedQueue) Balanced() {}
 
 func TestAllInstancesReadABalancedQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store, a, b := &sharedStore{}, &balancedQueue{}, &balancedQueue{}
+		store := &sharedStore{}
+		a := &balancedQueue{}
+		b := &balancedQueue{}
 		startReader(t, "a", store, a)
 		startReader(t, "b", store, b)
 		if !a.reading.Load() || !b.reading.Load() {
@@ -207,7 +212,8 @@ func (q *gappedQueue) Next(ctx context.Context, n int) ([]inbox.QueueMessage, er
 func TestGapIsRecordedBeforeReadingGoesOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gaps := []inbox.QueueGap{{Part: "orders/0", From: 10, To: 25}}
-		store, q := &sharedStore{cutOff: []string{"a"}}, &gappedQueue{gaps: gaps}
+		store := &sharedStore{cutOff: []string{"a"}}
+		q := &gappedQueue{gaps: gaps}
 		r, stop := startReader(t, "a", store, q)
 		later(30 * time.Second)
 		if q.reading.Load() {

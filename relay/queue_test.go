@@ -33,7 +33,8 @@ func (f *fakeQueue) Next(ctx context.Context, n int) ([]inbox.QueueMessage, erro
 		return nil, ctx.Err()
 	}
 	n = min(n, len(f.waiting))
-	f.batch, f.waiting = f.waiting[:n], f.waiting[n:]
+	f.batch = f.waiting[:n]
+	f.waiting = f.waiting[n:]
 	messages := make([]inbox.QueueMessage, n)
 	for i, body := range f.batch {
 		messages[i].Body = []byte(body)

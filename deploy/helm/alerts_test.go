@@ -30,7 +30,8 @@ func TestAlertsAreTheSame(t *testing.T) {
 	for _, group := range groups {
 		for _, rule := range group.Rules {
 			expr := rule["expr"].(string)
-			metrics, scoped := len(metric.FindAllString(expr, -1)), strings.Count(expr, "{"+scope)
+			metrics := len(metric.FindAllString(expr, -1))
+			scoped := strings.Count(expr, "{"+scope)
 			if metrics != scoped || metrics == 0 {
 				t.Errorf("%s reads %d metrics, and limits %d to %s: %s", rule["alert"], metrics, scoped, scope, expr)
 			}

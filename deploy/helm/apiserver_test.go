@@ -32,9 +32,12 @@ func startAPIServer(t *testing.T) *apiServer {
 		writeFile(t, path, text)
 		return path
 	}
-	etcd, peer, address := "http://"+freeAddress(t), "http://"+freeAddress(t), freeAddress(t)
+	etcd := "http://" + freeAddress(t)
+	peer := "http://" + freeAddress(t)
+	address := freeAddress(t)
 	host, port, _ := net.SplitHostPort(address)
-	token, key := rand.Text(), file("key.pem", newKey(t))
+	token := rand.Text()
+	key := file("key.pem", newKey(t))
 	s.kubeconfig = file("kubeconfig", fmt.Sprintf(`{
 "apiVersion": "v1", "kind": "Config", "current-context": "test",
 "clusters": [{"name": "test", "cluster": {"server": "https://%s", "certificate-authority": "apiserver.crt"}}],
@@ -95,7 +98,9 @@ func (s *apiServer) start(t *testing.T, name string, args ...string) {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), lessGC), log, log
+	cmd.Env = append(os.Environ(), lessGC)
+	cmd.Stdout = log
+	cmd.Stderr = log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -162,7 +167,8 @@ func TestUpgrades(t *testing.T) {
 				{`{replicas: 4}`, "4", true},
 				{`{replicas: 4}`, "4", false},
 			} {
-				if s.upgrade(t, release, "deployment: "+step.values, flag); step.later {
+				s.upgrade(t, release, "deployment: "+step.values, flag)
+				if step.later {
 					s.await(t, step.want, get...)
 				} else if got, _ := s.run(t, "kubectl", get...); got != step.want {
 					t.Fatalf("after %s there are %s replicas, want %s", step.values, got, step.want)

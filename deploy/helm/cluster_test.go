@@ -166,7 +166,8 @@ func (c *cluster) start(t *testing.T, o *object) *pod {
 	}()
 	t.Cleanup(func() {
 		_ = p.cmd.Process.Kill()
-		if p.wait(); t.Failed() {
+		p.wait()
+		if t.Failed() {
 			t.Logf("the log of %s:\n%s", p.name, readFile(t, p.log))
 		}
 	})
@@ -178,7 +179,8 @@ func (c *cluster) mount(t *testing.T, p *pod, v volume, folder string, move func
 	t.Helper()
 	files := make(map[string]string)
 	if v.Secret.Name != "" {
-		if files = c.secrets[v.Secret.Name]; files == nil {
+		files = c.secrets[v.Secret.Name]
+		if files == nil {
 			t.Fatalf("there is no Secret %s", v.Secret.Name)
 		}
 	}
@@ -215,7 +217,8 @@ func (p *pod) exec(t *testing.T, args ...string) string {
 	t.Helper()
 	var stderr strings.Builder
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
-	cmd.Env, cmd.Stderr = p.env, &stderr
+	cmd.Env = p.env
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("inboxd %q in %s: %v: %s", args, p.name, err, &stderr)
@@ -293,7 +296,8 @@ func (c *cluster) route(t *testing.T, host, path string) string {
 func (c *cluster) scrape(t *testing.T, monitor string) map[string]string {
 	t.Helper()
 	m := c.objects.named(t, "ServiceMonitor", monitor)
-	endpoint, metrics := m.Spec.Endpoints[0], make(map[string]string)
+	endpoint := m.Spec.Endpoints[0]
+	metrics := make(map[string]string)
 	for _, service := range c.objects.ofKind("Service") {
 		if !m.selects(service.Metadata.Labels) {
 			continue

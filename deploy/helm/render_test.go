@@ -184,7 +184,8 @@ func template(t *testing.T, release, values string, args ...string) ([]byte, err
 		[]string{"--values", "-"})...)
 	var stderr bytes.Buffer
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+os.DevNull, lessGC)
-	cmd.Stdin, cmd.Stderr = strings.NewReader(values), &stderr
+	cmd.Stdin = strings.NewReader(values)
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("helm template: %w: %s", err, &stderr)

@@ -49,7 +49,8 @@ type sandbox struct {
 // command needs the absolute path that the program has inside the root.
 func (s sandbox) command(ctx context.Context, argv ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
-	cmd.Dir, cmd.Env = "/", s.env
+	cmd.Dir = "/"
+	cmd.Env = s.env
 	cmd.SysProcAttr = &syscall.SysProcAttr{Chroot: s.root, Credential: &s.user}
 	return cmd
 }
@@ -399,7 +400,8 @@ func deliverWebhook(t *testing.T, s sandbox, argv []string) {
 	}
 
 	must(t, server.Process.Signal(syscall.SIGTERM))
-	if <-exited; exit != nil {
+	<-exited
+	if exit != nil {
 		t.Errorf("after SIGTERM, the server ends with %v", exit)
 	}
 }

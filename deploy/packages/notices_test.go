@@ -84,7 +84,7 @@ func TestConsoleBundlesNoPackages(t *testing.T) {
 	for file := range files {
 		for _, match := range imports.FindAllStringSubmatch(readFile(t, file), -1) {
 			name := match[1]
-			own := name == "view" || strings.HasPrefix(name, ".") && !strings.Contains(name, "node_modules")
+			own := name == "view" || (strings.HasPrefix(name, ".") && !strings.Contains(name, "node_modules"))
 			if !own && !strings.HasPrefix(name, "node:") { // those are in the examples that the console shows
 				t.Errorf("%s imports %s; add its licence to the output of tools/packaging/notices", file, name)
 			}

@@ -78,7 +78,8 @@ func TestDocumentsBuildTheChangelogsVersion(t *testing.T) {
 	seen := false
 	for _, page := range pages {
 		for _, match := range versionInCommand.FindAllStringSubmatch(repositoryFile(t, page), -1) {
-			if seen = true; match[1] != want {
+			seen = true
+			if match[1] != want {
 				t.Errorf("%s has %s, want the version %s", page, match[0], want)
 			}
 		}

@@ -23,7 +23,8 @@ func TestNoWayToDeniedAddresses(t *testing.T) {
 	t.Parallel()
 	var reached atomic.Int64
 	count := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { reached.Add(1) })
-	hidden, local := serveOn(t, "127.0.0.2", count), serveOn(t, "127.0.0.1", count)
+	hidden := serveOn(t, "127.0.0.2", count)
+	local := serveOn(t, "127.0.0.1", count)
 	status := http.StatusTemporaryRedirect
 	redirecting := serveOn(t, "127.0.0.3", http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
 		rw.Header().Set("Location", hidden.URL)

@@ -43,7 +43,8 @@ func TestSecretKeysFile(t *testing.T) {
 		t.Errorf("the key's file is %v, %v", info, err)
 	}
 
-	first, second := serve(0, ""), serve(1, "")
+	first := serve(0, "")
+	second := serve(1, "")
 	rig.RegisterShop(t, &first.Instance)
 	takes := func(p *rig.Process, id string) {
 		t.Helper()

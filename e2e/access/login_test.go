@@ -33,7 +33,8 @@ func TestLoginBehindAnAccessProxy(t *testing.T) {
 	certificate := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: proxy.Certificate().Raw})
 	ca := rig.YAMLFile(t, "ca.pem", string(certificate))
 	headers := " --header 'Access-Id: me' --header @" + rig.YAMLFile(t, "headers", "Access-Secret: hunter2\r\n")
-	d, login := rig.NewDeveloper(t), "echo "+i.Token+" | inboxd login "+proxy.URL
+	d := rig.NewDeveloper(t)
+	login := "echo " + i.Token + " | inboxd login " + proxy.URL
 
 	d.Expect(t, 1, login, "--ca-file")
 	d.Expect(t, 1, login+" --ca-file "+ca, "302", "--header")

@@ -39,7 +39,8 @@ func TestSecretsAsTheyAreSaved(t *testing.T) {
 	for _, unit := range utf16.Encode([]rune("\ufeffSTRIPE_WEBHOOK_SECRET=\"" + secret + "\"\r\n")) {
 		wide = binary.LittleEndian.AppendUint16(wide, unit)
 	}
-	windows, shell := save("windows", string(wide)), save("shell", "# live\nexport STRIPE_WEBHOOK_SECRET='"+secret+"'\n")
+	windows := save("windows", string(wide))
+	shell := save("shell", "# live\nexport STRIPE_WEBHOOK_SECRET='"+secret+"'\n")
 	i.Command(t, 0, "sources", "create", "by-file", "--provider", "stripe", "--secret-file", windows)
 	i.Command(t, 0, "sources", "create", "by-reference", "--provider", "stripe", "--secret-ref", "file:"+windows)
 	i.Command(t, 0, "sources", "create", "by-shell", "--provider", "stripe", "--secret-ref", "file:"+shell)

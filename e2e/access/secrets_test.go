@@ -170,7 +170,8 @@ func TestSecretsStayWhereTheyBelong(t *testing.T) {
 	// The errors for an unreachable database and for an invalid URL.
 	var said rig.LockedBuffer
 	away := *database
-	away.Host, away.RawQuery = "127.0.0.1:1", "connect_timeout=2"
+	away.Host = "127.0.0.1:1"
+	away.RawQuery = "connect_timeout=2"
 	for _, address := range []string{away.String(), strings.Replace(database.String(), "postgres://", "postgres//", 1)} {
 		for _, args := range [][]string{
 			{"migrate", "status"},

@@ -46,7 +46,8 @@ func exchange(t *testing.T, method, url, body string, headers ...string) (status
 		t.Fatal(err)
 	}
 	for n := 0; n < len(headers); n += 2 {
-		if request.Header.Set(headers[n], headers[n+1]); headers[n] == "Host" {
+		request.Header.Set(headers[n], headers[n+1])
+		if headers[n] == "Host" {
 			request.Host = headers[n+1]
 		}
 	}

@@ -147,7 +147,8 @@ func (a *app) send(object, eventType string) {
 		a.t.Error(err)
 		return
 	}
-	if _ = response.Body.Close(); response.StatusCode != http.StatusOK {
+	_ = response.Body.Close()
+	if response.StatusCode != http.StatusOK {
 		a.t.Errorf("%s is answered with %d", e.ID, response.StatusCode)
 	}
 }
@@ -192,7 +193,8 @@ func (a *app) await(prefix string, from time.Time, limit time.Duration) {
 			longest = max(longest, a.doneAt[id].Sub(sent))
 		}
 	}
-	if a.t.Logf("the longest wait is %s", longest.Round(time.Second)); longest > limit {
+	a.t.Logf("the longest wait is %s", longest.Round(time.Second))
+	if longest > limit {
 		a.t.Errorf("an event has waited for %s, want at most %s", longest, limit)
 	}
 }

@@ -158,7 +158,8 @@ func TestOneWorker(t *testing.T) {
 			a.wantStale(0)
 			a.mu.Lock()
 			defer a.mu.Unlock()
-			if t.Logf("%d events ran %d times", events, a.runs); a.runs > events+repeats {
+			t.Logf("%d events ran %d times", events, a.runs)
+			if a.runs > events+repeats {
 				t.Errorf("want at most %d repeats", repeats)
 			}
 		})

@@ -144,7 +144,8 @@ func (b *backlog) run(t *testing.T) {
 		ofHandler = `SELECT count(*) FROM incident WHERE name = $1`
 		trouble   = ofHandler + ` AND (severity <> 'warning' OR kind <> 'handler_behind')`
 	)
-	incidents, began := map[string]int{}, time.Now()
+	incidents := map[string]int{}
+	began := time.Now()
 	for time.Since(began) < b.lasts {
 		<-time.After(time.Second)
 		if provider.world.Count(t, trouble, "rising") > 0 {
@@ -152,7 +153,9 @@ func (b *backlog) run(t *testing.T) {
 		}
 	}
 	for name, a := range apps {
-		accepted, failed, timeouts := a.accepted.Load(), a.failed.Load(), 0.0
+		accepted := a.accepted.Load()
+		failed := a.failed.Load()
+		timeouts := 0.0
 		for _, p := range provider.processes {
 			timeouts += p.Metric(t, `inboxd_attempts_total{class="timeout",handler="`+name+`"}`)
 		}

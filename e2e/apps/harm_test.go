@@ -71,7 +71,8 @@ func (a *app) wantCaughtUp(at time.Time, lag time.Duration) {
 			}
 		}
 	}
-	if a.t.Logf("%d of %d events had arrived", handled, sent); handled < sent || sent == 0 {
+	a.t.Logf("%d of %d events had arrived", handled, sent)
+	if handled < sent || sent == 0 {
 		a.t.Errorf("the app was more than %s behind", lag)
 	}
 }
@@ -143,7 +144,8 @@ func TestASlowAppStalls(t *testing.T) {
 				handled++
 			}
 		}
-		if a.t.Logf("in the fifth minute after the stall, the app handled %d events", handled); handled < 14 {
+		a.t.Logf("in the fifth minute after the stall, the app handled %d events", handled)
+		if handled < 14 {
 			a.t.Error("want the 15 that arrive in a minute, give or take one")
 		}
 	})

@@ -44,7 +44,8 @@ func TestRealReceivers(t *testing.T) {
 	i.Shell(t, strings.Replace(sendAddress, "ADDRESS", "192.0.2.10", 1))
 
 	const objects = 3
-	codes, want := []string{"AUTHORISATION", "CAPTURE", "REFUND"}, map[string][]string{}
+	codes := []string{"AUTHORISATION", "CAPTURE", "REFUND"}
+	want := map[string][]string{}
 	send := func(version int) {
 		for n := range objects {
 			postAs(t, i, "adyen", adyen, adyenKey, adyenNotification(n, codes[version]))
@@ -152,9 +153,11 @@ func (s *djangoShop) start(t *testing.T, adyen, paddle string) {
 		t.Fatal(err)
 	}
 	kill := func() { _ = cmd.Process.Kill(); _ = cmd.Wait() }
-	s.log, s.kill = log, kill
+	s.log = log
+	s.kill = kill
 	t.Cleanup(func() {
-		if kill(); t.Failed() {
+		kill()
+		if t.Failed() {
 			t.Logf("the shop's log:\n%s", rig.LastLines(log.String(), 30))
 		}
 	})

@@ -34,7 +34,8 @@ func TestBehavior(t *testing.T) {
 	if err != nil {
 		t.Fatalf("allowed.txt: %v", err)
 	}
-	before, after := build(t, *oldVersion), build(t, *newVersion)
+	before := build(t, *oldVersion)
+	after := build(t, *newVersion)
 	seen := map[string]facts{"old": {}, "new": {}, "upgraded": {}}
 	ran := t.Run("script", func(t *testing.T) {
 		for name, programs := range map[string][2]string{
@@ -93,7 +94,8 @@ func build(t *testing.T, version string) string {
 			t.Fatalf("build %s: %v: %v\n%s", cmp.Or(version, "the working tree"), command, err, out)
 		}
 	}
-	tree, program := "../..", filepath.Join(buildFolder, cmp.Or(version, "tree"), "inboxd")
+	tree := "../.."
+	program := filepath.Join(buildFolder, cmp.Or(version, "tree"), "inboxd")
 	if _, err := os.Stat(program); err == nil {
 		return program
 	}

@@ -70,7 +70,8 @@ func newBrokers(r *run, name string) *brokers {
 
 // produce writes one message to each queue "in", and two to the shared queue.
 func (b *brokers) produce() {
-	body, written := []byte(`{"order": 17}`), time.Unix(1_760_000_000, 0)
+	body := []byte(`{"order": 17}`)
+	written := time.Unix(1_760_000_000, 0)
 	record := &kgo.Record{Key: []byte("order-17"), Value: body, Timestamp: written}
 	message := &nats.Msg{Subject: "in", Data: body, Header: nats.Header{"Nats-Msg-Id": {"n1"}, "Type": {"order.paid"}}}
 	publishing := amqp.Publishing{
@@ -126,7 +127,8 @@ func (b *brokers) fromNATS() (all []delivery) {
 func (b *brokers) fromRabbit() (all []delivery) {
 	for {
 		m, ok, err := b.rabbit.Get(b.prefix+"out", true)
-		if b.must(err); !ok {
+		b.must(err)
+		if !ok {
 			return all
 		}
 		d := delivery{header: map[string][]any{}, body: m.Body, more: map[string]any{

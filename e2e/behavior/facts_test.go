@@ -140,7 +140,8 @@ func TestComparison(t *testing.T) {
 		{"unused exception", `1`, `1`, "# It was wrong.\n1 -> 2$", "this exception matches nothing: 1 -> 2$"},
 		{"no reason", `1`, `2`, "# Another.\n\n1 -> 2$", "line 3 has no reason in a comment directly above it"},
 	} {
-		before, after := facts{}, facts{}
+		before := facts{}
+		after := facts{}
 		before.add("x", decode([]byte(tt.before)))
 		after.add("x", decode([]byte(tt.after)))
 		exceptions, err := parseExceptions(tt.allowed)

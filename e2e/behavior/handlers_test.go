@@ -82,7 +82,8 @@ func newHandlers(r *run) *handlers {
 	h := &handlers{requests: map[string][]delivery{}}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		body, _ := io.ReadAll(request.Body)
-		d, name := fromHTTP(request.Header, body), strings.Split(request.URL.Path, "/")[1]
+		d := fromHTTP(request.Header, body)
+		name := strings.Split(request.URL.Path, "/")[1]
 		d.more = map[string]any{"request": request.Method + " " + request.RequestURI}
 		h.mu.Lock()
 		defer h.mu.Unlock()

@@ -35,7 +35,8 @@ func TestRollbackKeepsPaths(t *testing.T) {
 		})
 		mu.Lock()
 		defer mu.Unlock()
-		if slices.Sort(called); !slices.Equal(called, want) {
+		slices.Sort(called)
+		if !slices.Equal(called, want) {
 			t.Fatalf("the app was called at %q, want %q", called, want)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 // TestRollback: the old version delivers what the new one has stored for handlers with a delay, latest_only and a
 // tenant rate. With order and late arrivals, it also runs its other statements on the new columns.
 func TestRollback(t *testing.T) {
-	before, after := build(t, *oldVersion), build(t, *newVersion)
+	before := build(t, *oldVersion)
+	after := build(t, *newVersion)
 	r := newRun(t, "rollback", facts{})
 	r.program = after
 	r.variables["KEY"] = strings.TrimSpace(r.exit("secrets key").text)
@@ -41,7 +42,8 @@ func TestRollback(t *testing.T) {
 		for _, d := range r.handlers.at(handler) {
 			got = append(got, d.get("inbox-message-id"))
 		}
-		if slices.Sort(got); !slices.Equal(slices.Compact(got), []string{"m1", "m2", "m3"}) {
+		slices.Sort(got)
+		if !slices.Equal(slices.Compact(got), []string{"m1", "m2", "m3"}) {
 			t.Errorf("%s got %v", handler, got)
 		}
 	}

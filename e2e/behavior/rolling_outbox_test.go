@@ -13,7 +13,8 @@ import (
 
 // TestRollingUpgradeOfAnOutbox: instances of two releases are one reader, whichever of them has the lease.
 func TestRollingUpgradeOfAnOutbox(t *testing.T) {
-	current, release := build(t, *newVersion), build(t, release041)
+	current := build(t, *newVersion)
+	release := build(t, release041)
 	t.Parallel()
 	s, old := newShops(t, release)
 	service := rig.OpenShop(t, pgtest.New(t).URL)

@@ -91,7 +91,8 @@ func (s *shops) local(line string) (stdout, stderr string) {
 	s.Helper()
 	var out, errOut strings.Builder
 	command := exec.CommandContext(s.Context(), s.Program, append(strings.Fields(line), "--database-url", s.URL)...)
-	command.Stdout, command.Stderr = &out, &errOut
+	command.Stdout = &out
+	command.Stderr = &errOut
 	if err := command.Run(); err != nil {
 		s.Fatalf("inboxd %s: %v\n%s", line, err, &errOut)
 	}
@@ -170,7 +171,8 @@ func (s *shops) wantAllInOrder() {
 		s.Errorf("the app got events of %d objects", len(s.accepted))
 	}
 	for object, rounds := range s.accepted {
-		if rounds = slices.Compact(rounds); len(rounds) != s.rounds || !slices.IsSorted(rounds) {
+		rounds = slices.Compact(rounds)
+		if len(rounds) != s.rounds || !slices.IsSorted(rounds) {
 			s.Errorf("%s got %v, want 1 to %d", object, rounds, s.rounds)
 		}
 	}
@@ -183,7 +185,8 @@ func TestRollingUpgrade(t *testing.T) {
 	sourcesToPause := map[string][]string{release030: {"shops"}, release040: {"rates", "stripe"}}
 	releases := []string{release030, release040, release041, release042, release043, release044, release045}
 	for _, release := range long.Or(releases[len(releases)-1:], releases) {
-		program, affected := build(t, release), sourcesToPause[release]
+		program := build(t, release)
+		affected := sourcesToPause[release]
 		wantNamed := func(t *testing.T, output string) {
 			var named []string
 			for _, match := range regexp.MustCompile(`source (\w+) can.*pause (\w+)`).FindAllStringSubmatch(output, -1) {

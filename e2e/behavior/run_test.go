@@ -101,7 +101,8 @@ func (r *run) file(name, content string) {
 
 // step returns a unique name for a step's facts.
 func (r *run) step(name string) string {
-	if r.steps[name]++; r.steps[name] > 1 {
+	r.steps[name]++
+	if r.steps[name] > 1 {
 		return name + " #" + strconv.Itoa(r.steps[name])
 	}
 	return name
@@ -167,7 +168,8 @@ func (r *run) exit(line string) result {
 		r.must(err)
 	}
 	res := result{r.step("inboxd " + line), command.ProcessState.ExitCode(), string(out), decode(r.general(out))}
-	if r.facts.add(res.step+" exit status", res.status); res.status != 0 {
+	r.facts.add(res.step+" exit status", res.status)
+	if res.status != 0 {
 		reason, _, _ := strings.Cut(stderr.String(), "\n")
 		r.Logf("%s: exit status %d: %.200s", res.step, res.status, reason)
 	}
@@ -180,7 +182,8 @@ func (r *run) create(kind, nameAndFlags string) (name string, created result) {
 	r.Helper()
 	name, flags, _ := strings.Cut(nameAndFlags, " ")
 	created = r.exit(kind + "s create " + name + " --json " + flags)
-	if r.facts.add(kind+" "+name, created.value); created.status != 0 {
+	r.facts.add(kind+" "+name, created.value)
+	if created.status != 0 {
 		help, err := r.command(kind + "s create --help").Output()
 		r.must(err)
 		lacks := func(word string) bool { return strings.HasPrefix(word, "--") && !strings.Contains(string(help), word) }
@@ -256,7 +259,8 @@ func (r *run) peek(path string) result {
 func (r *run) serve(flags string) {
 	r.Helper()
 	line := "serve --listen $PUBLIC --admin-listen $ADMIN --drain-delay 0s --log-level error " + flags
-	server, exited := r.command(line), make(chan struct{})
+	server := r.command(line)
+	exited := make(chan struct{})
 	server.Stdout, server.Stderr = r.Output(), r.Output()
 	r.must(server.Start())
 	go func() {

@@ -113,7 +113,8 @@ func operate(r *run) {
 func postStripe(r *run, name, secret, id, kind string, amount int) {
 	body := fmt.Sprintf(`{"id": %q, "object": "event", "type": %q, "created": 1760000000, "livemode": false, `+
 		`"data": {"object": {"id": "ch_%d", "object": "charge", "amount": %[3]d}}}`, id, kind, amount)
-	now, mac := time.Now().Unix(), hmac.New(sha256.New, []byte(secret))
+	now := time.Now().Unix()
+	mac := hmac.New(sha256.New, []byte(secret))
 	fmt.Fprintf(mac, "%d.%s", now, body)
 	r.http("webhook "+name, http.MethodPost, "http://$PUBLIC/in/shop", body, "Content-Type", "application/json",
 		"Stripe-Signature", fmt.Sprintf("t=%d,v1=%x", now, mac.Sum(nil)), "User-Agent", "Stripe/1.0")

@@ -83,7 +83,8 @@ func (s site) addApp(t *testing.T, name string, settings map[string]any, accepts
 func (a *app) take() (all []seen) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	all, a.seen = a.seen, nil
+	all = a.seen
+	a.seen = nil
 	return all
 }
 
@@ -109,12 +110,14 @@ func (a *app) want(t *testing.T, names ...string) {
 // wantAll is like want, in any order.
 func (a *app) wantAll(t *testing.T, events ...event) {
 	t.Helper()
-	got, names := a.takeAccepted(), []string(nil)
+	got := a.takeAccepted()
+	names := []string(nil)
 	for _, e := range events {
 		names = append(names, e.name)
 	}
 	slices.Sort(got)
-	if slices.Sort(names); !slices.Equal(got, names) {
+	slices.Sort(names)
+	if !slices.Equal(got, names) {
 		t.Errorf("the app accepted %q, want %q", got, names)
 	}
 }

@@ -29,7 +29,8 @@ func TestWrongDelay(t *testing.T) {
 
 		want := []string{"1/3 v1"}
 		if settings["ordering"] == "key" {
-			want, waiting = []string{"1/2 v1", "1/3 v1"}, waiting[1:]
+			want = []string{"1/2 v1", "1/3 v1"}
+			waiting = waiting[1:]
 		}
 		s.Expect(t, 0, "deliveries retry --wait "+s.number(t, issue(1, 3, 1)))
 		awaitLeft(len(waiting))

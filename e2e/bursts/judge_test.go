@@ -42,7 +42,8 @@ func judge(sent []event, saw []seen, p promises) (violations []string) {
 			continue
 		}
 		e := sent[at]
-		if last[e.thing] = e; s.late && laneVersion[e.lane()] <= e.version {
+		last[e.thing] = e
+		if s.late && laneVersion[e.lane()] <= e.version {
 			report("not late: %s is marked, but no newer event of its key had arrived", e.name)
 		}
 		if !s.accepted {

@@ -57,7 +57,8 @@ func TestCombined(t *testing.T) {
 			}
 			s.finish(t)
 			for _, h := range s.handlers {
-				sent, saw := s.sentTo(h), h.take()
+				sent := s.sentTo(h)
+				saw := h.take()
 				t.Logf("%s got %d requests for %d events", h.name, len(saw), len(sent))
 				if violations := judge(sent, saw, h.promises); len(violations) > 0 {
 					t.Errorf("%s:\n%s\nit saw %v", h.name, strings.Join(violations, "\n"), saw)
@@ -141,7 +142,9 @@ func (s *scenario) newHandler(name string) *drawnHandler {
 func (s *scenario) addConnected(t *testing.T, provider string) {
 	t.Helper()
 	h := s.newHandler(provider)
-	h.app, h.source, h.ordered = s.connect(t, provider, s.answers(t, h)), provider, true
+	h.app = s.connect(t, provider, s.answers(t, h))
+	h.source = provider
+	h.ordered = true
 	s.Call(t, http.MethodPatch, "/handlers/"+h.name, map[string]any{
 		"timeout": connectedTimeout.String(), "breaker_pause": "1s",
 		"backoff_base": "100ms", "backoff_cap": "1s", "max_retry_count": 100,
@@ -159,7 +162,8 @@ func (s *scenario) addHandler(t *testing.T) string {
 		"concurrency": oneOf(s, 2, 20), "max_retry_count": oneOf(s, 1, 20), "backoff_base": "100ms", "backoff_cap": "1s",
 	}
 	t.Logf("%s has %v", h.name, settings)
-	h.latestOnly, h.ordered = settings["latest_only"] == true, settings["ordering"] == "key"
+	h.latestOnly = settings["latest_only"] == true
+	h.ordered = settings["ordering"] == "key"
 	h.app = s.addApp(t, h.name, settings, s.answers(t, h))
 	return h.name
 }
@@ -174,7 +178,7 @@ func (s *scenario) answers(t *testing.T, h *drawnHandler) func(event string) boo
 		luck := crc32.ChecksumIEEE(fmt.Append(nil, h.name, event, h.attempts[event])) % 10
 		since, wasRejected := rejectedSince[event]
 		mustAccept := wasRejected && time.Since(since) >= longestRejection
-		accepts, nextStep := mustAccept || luck > 0 && !h.down, s.nextStep
+		accepts, nextStep := mustAccept || (luck > 0 && !h.down), s.nextStep
 		if accepts {
 			delete(rejectedSince, event)
 		} else if !wasRejected {

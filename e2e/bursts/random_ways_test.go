@@ -66,7 +66,9 @@ func (s *scenario) nextState(e event, step int) event {
 
 // drawBatch draws a request with new states. A state may have the time of the one before, or an earlier time.
 func (s *scenario) drawBatch(source string) (b batch) {
-	parent, object, step := s.IntN(3), 1+s.IntN(2), oneOf(s, 2, 2, 2, 0, -1)
+	parent := s.IntN(3)
+	object := 1 + s.IntN(2)
+	step := oneOf(s, 2, 2, 2, 0, -1)
 	switch source {
 	case "github":
 		return batch{s.nextState(issue(1+parent, object, 0), 2)}
@@ -166,7 +168,8 @@ func (s *scenario) useWrongSecret(t *testing.T, source string) {
 		s.ways[wayQuarantineBatch]++
 	}
 	s.sendNew(t, 1+s.IntN(2), source)
-	if s.CheckClean(t); t.Failed() { // a later replay or retry could hide a broken lane
+	s.CheckClean(t)
+	if t.Failed() { // a later replay or retry could hide a broken lane
 		t.FailNow()
 	}
 }

@@ -34,7 +34,8 @@ func TestTwoShops(t *testing.T) {
 	erp.want(t, "2/57 v6")
 	for _, path := range []string{"/handlers/erp/blocked", "/deliveries?ordering_key=order/57", "/messages"} {
 		var list rig.List[map[string]any]
-		if s.Call(t, http.MethodGet, path, nil, &list); len(list.Items) == 0 || list.Items[0]["ordering_key"] != "order/57" {
+		s.Call(t, http.MethodGet, path, nil, &list)
+		if len(list.Items) == 0 || list.Items[0]["ordering_key"] != "order/57" {
 			t.Errorf("%s has %q", path, list.Items)
 		}
 	}
@@ -89,7 +90,8 @@ func TestKeysWithoutTenant(t *testing.T) {
 func TestBacklogOfTenantDoesNotStallReplay(t *testing.T) {
 	t.Parallel()
 	s := startSite(t, rig.NewWorld(t))
-	fair, plain := s.addApp(t, "fair", map[string]any{"concurrency": 2}, nil), s.addApp(t, "plain", nil, nil)
+	fair := s.addApp(t, "fair", map[string]any{"concurrency": 2}, nil)
+	plain := s.addApp(t, "plain", nil, nil)
 	events := []event{order(1, 1, 1), order(1, 2, 1), order(1, 3, 1), order(1, 4, 1), order(2, 1, 1)}
 	s.deliver(t, events...)
 	s.Expect(t, 0, "handlers change fair --tenant-rate 0.001 --tenant-burst 1")

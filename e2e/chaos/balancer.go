@@ -99,7 +99,8 @@ func (c *cluster) attributeFailures(ctx context.Context, messages []checker.Mess
 		}
 		// "--" is a normal end; see "Session state at disconnection" in HAProxy's manual.
 		m := &messages[number]
-		m.Instance, m.Answered = instance, state == "--"
+		m.Instance = instance
+		m.Answered = state == "--"
 		m.Diverted = strings.HasPrefix(state, "D") && strings.HasPrefix(retries, "+")
 	}
 	return nil

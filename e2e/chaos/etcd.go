@@ -27,7 +27,8 @@ func (c *cluster) startEtcdCluster(ctx context.Context, kind string) ([]*node, e
 		members = append(members, n.Name+"=http://"+n.API.String())
 	}
 	for _, n := range nodes {
-		client, peer := "http://"+n.Address.String(), "http://"+n.API.String()
+		client := "http://" + n.Address.String()
+		peer := "http://" + n.API.String()
 		n.command = []string{
 			"etcd", "--name", n.Name, "--data-dir", "data", "--initial-cluster", strings.Join(members, ","),
 			"--listen-client-urls", client, "--advertise-client-urls", client,

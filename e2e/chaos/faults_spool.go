@@ -126,7 +126,8 @@ func (t *test) expectSpooling(ctx context.Context) error {
 
 // expectTakenIn waits until the database is back, and has all requests of the outage.
 func (t *test) expectTakenIn(ctx context.Context) error {
-	since, takenIn := t.clock(), t.spoolTakenIn(ctx)
+	since := t.clock()
+	takenIn := t.spoolTakenIn(ctx)
 	return t.expect(ctx, "the spool is taken in", func() error {
 		if err := t.senders.servedSince(since); err != nil {
 			return err

@@ -42,7 +42,9 @@ func (n *node) start(network *network) error {
 	defer log.Close()
 	args := network.commandOn(n, n.owner, n.command...)
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = n.Dir, log, log
+	cmd.Dir = n.Dir
+	cmd.Stdout = log
+	cmd.Stderr = log
 	// The caller's environment could name a proxy or another database.
 	cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + n.Dir}, n.env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // Ctrl-C must reach only the test
@@ -53,9 +55,11 @@ func (n *node) start(network *network) error {
 		return fmt.Errorf("start %s: %w", n.Name, err)
 	}
 	killed := new(atomic.Bool)
-	n.main, n.killed = cmd.Process, killed
+	n.main = cmd.Process
+	n.killed = killed
 	go func() {
-		if _ = cmd.Wait(); !killed.Load() {
+		_ = cmd.Wait()
+		if !killed.Load() {
 			n.exited(fmt.Errorf("%s ended by itself (%s): see %s", n.Name, cmd.ProcessState, n.logFile()))
 		}
 	}()

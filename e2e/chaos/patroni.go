@@ -37,7 +37,8 @@ func (c *cluster) startDatabases(ctx context.Context) error {
 		return err
 	}
 	for _, n := range c.databases {
-		n.command, n.owner = []string{"patroni", "patroni.yml"}, owner
+		n.command = []string{"patroni", "patroni.yml"}
+		n.owner = owner
 		if owner != nil {
 			if err := os.Chown(n.Dir, int(owner.Uid), int(owner.Gid)); err != nil {
 				return err

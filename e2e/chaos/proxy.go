@@ -55,7 +55,8 @@ func (p *storageProxy) serve(listener net.Listener, instance *node) {
 		}
 		if t.executed {
 			result := httptest.NewRecorder()
-			if forward.ServeHTTP(result, r); result.Code != http.StatusOK || !p.trap.CompareAndSwap(t, nil) {
+			forward.ServeHTTP(result, r)
+			if result.Code != http.StatusOK || !p.trap.CompareAndSwap(t, nil) {
 				replay(w, result)
 				return
 			}

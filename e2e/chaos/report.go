@@ -30,7 +30,8 @@ func report(w io.Writer, o *options, h *checker.History, violations []checker.Vi
 	}
 	shown := make(map[checker.Rule]int)
 	for _, v := range violations {
-		if shown[v.Rule]++; shown[v.Rule] <= violationsShown {
+		shown[v.Rule]++
+		if shown[v.Rule] <= violationsShown {
 			fmt.Fprintf(w, "FAIL %s (%d of %d): %s\n", v.Rule, shown[v.Rule], counts[v.Rule], v.Text)
 		}
 	}

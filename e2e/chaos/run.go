@@ -180,7 +180,8 @@ func (t *test) injectAll(ctx context.Context) error {
 		if i > 0 {
 			t.faults[i-1].End, t.faults[i-1].Failover = w.safe, w.status.Timeline != timeline
 		}
-		if timeline = w.status.Timeline; i == len(selected) {
+		timeline = w.status.Timeline
+		if i == len(selected) {
 			return nil
 		}
 		if err := pause(ctx, time.Duration(random.Int64N(int64(time.Second)))); err != nil {

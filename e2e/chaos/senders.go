@@ -78,7 +78,8 @@ func (s *senders) run(ctx context.Context, url, secret string, perSecond int) {
 				m := checker.Message{Handler: unordered}
 				if turn%orderedEvery == 0 {
 					// A key belongs to one sender, so the order of its messages is known.
-					m.Handler, m.Key = ordered, 1+sender*keysPerSender+turn/orderedEvery%keysPerSender
+					m.Handler = ordered
+					m.Key = 1 + sender*keysPerSender + turn/orderedEvery%keysPerSender
 				}
 				s.send(ctx, sender, m, func(number int, body []byte) answer {
 					return post(ctx, client, url, secret, number, body)
@@ -103,7 +104,9 @@ func (s *senders) send(ctx context.Context, sender int, m checker.Message, post 
 		m.Status, m.Ended = a.status, s.clock()
 		s.mu.Lock()
 		if a.status == http.StatusOK {
-			m.Acknowledged, m.ID, m.Spooled = m.Ended, a.id, a.spooled
+			m.Acknowledged = m.Ended
+			m.ID = a.id
+			m.Spooled = a.spooled
 			s.acknowledged++
 			if a.spooled {
 				s.spooled[sender] = requested

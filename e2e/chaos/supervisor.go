@@ -30,7 +30,8 @@ func supervise(namespaces bool) (int, error) {
 	}
 	child := exec.Command("/proc/self/exe", os.Args[1:]...)
 	child.Args[0], child.Env = os.Args[0], append(os.Environ(), supervisorVariable+"=1")
-	child.Stdout, child.Stderr = os.Stdout, os.Stderr
+	child.Stdout = os.Stdout
+	child.Stderr = os.Stderr
 	child.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
 	if namespaces {
 		child.SysProcAttr.Unshareflags = syscall.CLONE_NEWNET | syscall.CLONE_NEWNS | syscall.CLONE_NEWIPC

@@ -46,7 +46,8 @@ func TestApplyOfManyEntries(t *testing.T) {
 		{"prune", "sources: []"},
 	} {
 		const version = `SELECT version FROM snapshot_version`
-		before, began := w.Count(t, version), time.Now()
+		before := w.Count(t, version)
+		began := time.Now()
 		applyText(t, team, exitDifferences, step.file, "--prune --dry-run")
 		planned := time.Now()
 		applyText(t, team, 0, step.file, "--prune")
@@ -220,7 +221,8 @@ func TestDryRunHidesWhetherAGuessIsRight(t *testing.T) {
 			team, note := *i, "doesn't compare"
 			team.Token = strings.TrimSpace(token)
 			if c.name == "queue" || c.name == "URL of an alert" {
-				c.status, note = rig.ExitRefused, "needs a token for all"
+				c.status = rig.ExitRefused
+				note = "needs a token for all"
 			}
 			toRight := applyText(t, &team, c.status, strings.ReplaceAll(c.guess, "KEY", right), "--dry-run", note)
 			toWrong := applyText(t, &team, c.status, strings.ReplaceAll(c.guess, "KEY", wrong), "--dry-run")

@@ -85,7 +85,8 @@ func TestExportToEmptyInstallation(t *testing.T) {
 	reference := "file:" + rig.YAMLFile(t, "secret", "whsec_"+hidden+"==")
 	allowReference := func(c *gateway.Config) { c.Settings.CredentialRefs = []string{reference} }
 	empty := rig.NewWorld(t)
-	first, second := rig.NewWorld(t).Start(t, allowReference), empty.Start(t, allowReference)
+	first := rig.NewWorld(t).Start(t, allowReference)
+	second := empty.Start(t, allowReference)
 	expand := strings.NewReplacer("SECRET", hidden, "REFERENCE", reference)
 	create := func(path, name, fields string) {
 		first.Call(t, http.MethodPost, path, json.RawMessage(`{"name": "`+name+`", `+expand.Replace(fields)+`}`), nil)
@@ -242,7 +243,8 @@ func TestApplyChangesAndPrunes(t *testing.T) {
 	applyText(t, i, rig.ExitUsage, "sources: [{name: other, provider: none, mock: true, secrets: ['***']}]", "",
 		"secrets must be omitted")
 	piped := exec.CommandContext(t.Context(), os.Args[0], "apply", "-", "--prune", "--api", i.Admin, "--token", i.Token)
-	piped.Env, piped.Stdin = append(os.Environ(), rig.AsInboxd+"=1"), strings.NewReader(onlyShop)
+	piped.Env = append(os.Environ(), rig.AsInboxd+"=1")
+	piped.Stdin = strings.NewReader(onlyShop)
 	if out, err := piped.CombinedOutput(); err == nil || !strings.Contains(string(out), "give --owner") {
 		t.Errorf("apply - --prune without an owner: %v\n%s", err, out)
 	}

@@ -215,7 +215,8 @@ func TestCommandOfANewerRelease(t *testing.T) {
 	proxy := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(target)
 		query := r.In.URL.Query()
-		if query.Del("limit"); len(query) > 0 {
+		query.Del("limit")
+		if len(query) > 0 {
 			t.Errorf("%s is asked with %v", r.In.URL.Path, query)
 		}
 	}})

@@ -46,7 +46,8 @@ func TestStartOver(t *testing.T) {
 	postEvents(t, i, appSecret, http.StatusOK, "a", "a", "a", "a", "a")
 	const replay = "replay --handler stripe --status DISCARDED --to-handler "
 	i.Expect(t, 0, "handlers delete stripe", "discarded: 5.", "don't delete their source", "inboxd "+replay+"NEW\n")
-	app, second := rig.NewDownstream(t, nil), rig.NewDownstream(t, nil)
+	app := rig.NewDownstream(t, nil)
+	second := rig.NewDownstream(t, nil)
 	i.Expect(t, rig.ExitConflict, "connect stripe --to "+app.URL, "To add a handler to the source")
 	i.Expect(t, 0, "connect stripe --source stripe --name app --to "+app.URL,
 		"Created the handler app", "order of arrival")
@@ -203,7 +204,8 @@ func TestSilentAfterIsSuggested(t *testing.T) {
 		return strings.TrimPrefix(found[at].Commands[0], "inboxd ")
 	}
 	i.Expect(t, 0, "handlers pause stripe")
-	if postEvents(t, i, appSecret, http.StatusOK, slices.Repeat([]string{"a"}, 12)...); suggested() != "" {
+	postEvents(t, i, appSecret, http.StatusOK, slices.Repeat([]string{"a"}, 12)...)
+	if suggested() != "" {
 		t.Errorf("a moment of history leads to: %s", suggested())
 	}
 	w.Exec(t, `SELECT make_partition('inbox_message', (now() AT TIME ZONE 'UTC')::date - d)
@@ -213,7 +215,8 @@ SET received_at = now() - interval '20 h' * ((SELECT max(id) FROM inbox_message)
 	if got, want := suggested(), "sources change stripe --silent-after 41h"; got != want {
 		t.Fatalf("the suggestion is %q, want %q", got, want)
 	}
-	if i.Expect(t, 0, suggested()); suggested() != "" {
+	i.Expect(t, 0, suggested())
+	if suggested() != "" {
 		t.Error("the note outlasts its command")
 	}
 }

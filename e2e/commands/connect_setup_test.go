@@ -41,7 +41,8 @@ func TestConnectSaysWhatOrderNeeds(t *testing.T) {
 
 func TestConnectSaysWhoGivesTheURL(t *testing.T) {
 	t.Parallel()
-	i, app := rig.NewWorld(t).Start(t), rig.NewDownstream(t, nil)
+	i := rig.NewWorld(t).Start(t)
+	app := rig.NewDownstream(t, nil)
 	for _, test := range []struct{ words, says, omits string }{
 		{"payu --name a --variant europe", "Enter this URL in your app", "at the provider"},
 		{"mollie --name b --variant classic", "--keep-path", "at the provider"},
@@ -55,7 +56,8 @@ func TestConnectSaysWhoGivesTheURL(t *testing.T) {
 		{"mercadopago", "notification_url", "Enter this URL in your app"},
 	} {
 		out, warnings := i.Say(t, 0, strings.Fields("connect "+test.words+" --to "+app.URL)...)
-		if out += warnings; !strings.Contains(out, test.says) || strings.Contains(out, test.omits) {
+		out += warnings
+		if !strings.Contains(out, test.says) || strings.Contains(out, test.omits) {
 			t.Errorf("connect %s prints\n%s\nwant %q without %q", test.words, out, test.says, test.omits)
 		}
 	}
@@ -223,7 +225,8 @@ func TestVariantNeedsOtherLookupKeys(t *testing.T) {
 // The variant by-waybill stores each scan as a message, and only as_provider puts the push around it again.
 func TestVariantThatSplitsRequests(t *testing.T) {
 	t.Parallel()
-	i, to := rig.NewWorld(t).Start(t), " --source sf --to "+rig.NewDownstream(t, nil).URL
+	i := rig.NewWorld(t).Start(t)
+	to := " --source sf --to " + rig.NewDownstream(t, nil).URL
 	const advised = "sources change sf --variant by-waybill"
 	i.Expect(t, 0, "sources create sf --provider sf-express --secret-file "+rig.TempFile(t, appSecret))
 	i.Expect(t, 0, "handlers create app --as-provider"+to)

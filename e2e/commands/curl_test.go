@@ -41,7 +41,8 @@ func TestDeliveryAsCurlCommand(t *testing.T) {
 			got[where+" "+r.Header.Get("Webhook-Id")] = request{r.Header, string(body)}
 		}
 	}
-	handler, desk := rig.NewDownstream(t, keep("handler")), rig.NewDownstream(t, keep("desk"))
+	handler := rig.NewDownstream(t, keep("handler"))
+	desk := rig.NewDownstream(t, keep("desk"))
 	var created client.CreatedHandler
 	i.Call(t, http.MethodPost, "/handlers", map[string]any{
 		"name": "books", "url": handler.URL + "/hooks?key=k", "sources": []string{"shop"},
@@ -96,7 +97,7 @@ func TestDeliveryAsCurlCommand(t *testing.T) {
 			// A pasted control character acts as a key press, and some shells expand ! everywhere.
 			if i := strings.IndexFunc(
 				command,
-				func(r rune) bool { return r != '\n' && (r < ' ' || r > '~') || r == '!' },
+				func(r rune) bool { return (r != '\n' && (r < ' ' || r > '~')) || r == '!' },
 			); i >= 0 {
 				t.Errorf("%s: the command has %q", m.id, command[i])
 			}
@@ -110,7 +111,8 @@ func TestDeliveryAsCurlCommand(t *testing.T) {
 				}
 			}
 			run := exec.CommandContext(t.Context(), shell[0], shell[1:]...)
-			run.Dir, run.Stdin = folder, strings.NewReader(command)
+			run.Dir = folder
+			run.Stdin = strings.NewReader(command)
 			out, err := run.CombinedOutput()
 			if left, _ := os.ReadDir(folder); err != nil || len(left) != files {
 				t.Errorf("%s in %s: %v, %s, and left %v\n%.2000s", m.id, shell, err, out, left, command)

@@ -74,7 +74,9 @@ func TestEmptyFieldsWidenNothing(t *testing.T) {
 			}
 		}
 	}
-	ctx, none, shop := t.Context(), []string{}, new("shop")
+	ctx := t.Context()
+	none := []string{}
+	shop := new("shop")
 	refused("sources")(api.CreateToken(ctx, client.NewToken{Name: "a", Role: "read", Sources: none}))
 	refused("handlers")(api.CreateToken(ctx, client.NewToken{Name: "b", Role: "read", Handlers: none}))
 	refused("pull")(api.CreateToken(ctx, client.NewToken{Name: "c", Role: "read", Pull: new("")}))

@@ -121,8 +121,8 @@ func (w *filterWorld) value(t *testing.T, p filterPlace) any {
 
 // want returns what the filter selects in a stage.
 func (w *filterWorld) want(stage string) string {
-	if stage == "parked" && strings.HasPrefix(w.filter.API, "delivered_") ||
-		stage == "delivered" && strings.HasPrefix(w.filter.API, "last_") {
+	if (stage == "parked" && strings.HasPrefix(w.filter.API, "delivered_")) ||
+		(stage == "delivered" && strings.HasPrefix(w.filter.API, "last_")) {
 		return ""
 	}
 	return "alpha"
@@ -279,10 +279,11 @@ func (w *filterWorld) tryPlaces(t *testing.T, stage string) {
 			wantSelected(t, "without the filter, "+p.path+p.body, output, "alpha omega")
 		}
 
-		value, want := w.value(t, p), w.want(stage)
+		value := w.value(t, p)
+		want := w.want(stage)
 		refused := slices.Contains(strings.Fields(p.refuses), w.filter.API)
 		status, output := w.request(t, p, map[string]any{w.filter.API: value}, true)
-		if refused && status != http.StatusUnprocessableEntity || !refused && status != http.StatusOK {
+		if (refused && status != http.StatusUnprocessableEntity) || (!refused && status != http.StatusOK) {
 			t.Errorf("%s%s answers %d, want a refusal: %t\n%s", p.path, p.body, status, refused, output)
 		} else if !refused {
 			wantSelected(t, p.path+p.body, output, want)
@@ -315,7 +316,8 @@ func (w *filterWorld) tryStatus(t *testing.T) {
 		"messages replay --dry-run --all --status parked": "",
 	} {
 		status, output := w.run(t, command)
-		if wantSelected(t, command, output, want); status != 0 {
+		wantSelected(t, command, output, want)
+		if status != 0 {
 			t.Errorf("%s ends with %d\n%s", command, status, output)
 		}
 	}
@@ -367,7 +369,7 @@ func (w *filterWorld) create(t *testing.T, p filterPlace, action string, hidden 
 	for _, record := range []json.RawMessage{shown, audit.Items[0].After} {
 		got, has := rig.Read[struct{ Filter map[string]any }](t, record).Filter[name]
 		if has == hidden || !strings.Contains(string(record), `"`+name+`"`) ||
-			has && strings.Trim(fmt.Sprint(got), "[]") != filters.Format(value, " ") {
+			(has && strings.Trim(fmt.Sprint(got), "[]") != filters.Format(value, " ")) {
 			t.Errorf("%s records %s, want %s = %v, hidden: %t", action, record, name, value, hidden)
 		}
 	}
@@ -392,7 +394,8 @@ func (w *filterWorld) request(t *testing.T, p filterPlace, filter map[string]any
 				return status, err.Error()
 			}
 			pages += string(page)
-			if body["cursor"] = rig.Read[map[string]any](t, page)["next"]; body["cursor"] == nil {
+			body["cursor"] = rig.Read[map[string]any](t, page)["next"]
+			if body["cursor"] == nil {
 				return status, pages
 			}
 		}
@@ -454,7 +457,8 @@ func newFilterOutput(t *testing.T, stream bool) (*filterOutput, context.Context)
 }
 
 func (o *filterOutput) Write(text []byte) (int, error) {
-	if o.text += string(text); o.stream && strings.Contains(o.text, "alpha") {
+	o.text += string(text)
+	if o.stream && strings.Contains(o.text, "alpha") {
 		o.end()
 	}
 	return len(text), nil

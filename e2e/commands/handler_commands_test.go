@@ -36,7 +36,8 @@ func TestHandlerCommands(t *testing.T) {
 		"--permanent-status", "410",
 	}
 	secret := strings.TrimSpace(i.Command(t, 0, create...))
-	if secret = secret[strings.LastIndex(secret, " ")+1:]; !strings.HasPrefix(secret, "whsec_") {
+	secret = secret[strings.LastIndex(secret, " ")+1:]
+	if !strings.HasPrefix(secret, "whsec_") {
 		t.Errorf("handlers create shows no secret but %q", secret)
 	}
 	i.Command(t, rig.ExitConflict, create...)

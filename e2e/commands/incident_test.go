@@ -239,7 +239,8 @@ func runJob(t *testing.T, i *rig.Instance, job map[string]any) client.Job {
 	t.Helper()
 	var j client.Job
 	i.Call(t, http.MethodPost, "/jobs", job, &j)
-	moved, progress := int64(0), 0.0
+	moved := int64(0)
+	progress := 0.0
 	rig.Eventually(t, "the job is done", func() bool {
 		i.Call(t, http.MethodGet, "/jobs/"+j.ID, nil, &j)
 		if j.Moved < moved || j.Progress < progress || j.Progress > 1 {

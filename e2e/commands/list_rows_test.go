@@ -51,7 +51,8 @@ func failingLists(t *testing.T, i *rig.Instance, paths []string) (failed []strin
 // they hide no other rows.
 func TestUnusualRowsBreakNoList(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	i := w.Start(t)
 	rig.RegisterShop(t, i)
 	rig.RegisterHandler(t, i, "books", rig.NewDownstream(t, nil).URL, nil)

@@ -100,7 +100,8 @@ func (s *stream) told(t *testing.T, n int) (told []string, events []event) {
 func TestTailStream(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
-	i, other := w.Start(t), w.Start(t)
+	i := w.Start(t)
+	other := w.Start(t)
 	rig.RegisterShop(t, i)
 	down := rig.NewDownstream(t, nil)
 	rig.RegisterHandler(t, i, "books", down.URL, nil)

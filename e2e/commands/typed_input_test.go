@@ -14,7 +14,7 @@ import (
 func warns(t *testing.T, i *rig.Instance, text string, args ...string) {
 	t.Helper()
 	_, stderr := i.Say(t, 0, args...)
-	if !strings.Contains(stderr, text) || text == "" && strings.Contains(strings.ToLower(stderr), "warning") {
+	if !strings.Contains(stderr, text) || (text == "" && strings.Contains(strings.ToLower(stderr), "warning")) {
 		t.Errorf("%q prints %q, want the warning %q", args, stderr, text)
 	}
 }

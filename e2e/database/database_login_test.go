@@ -125,7 +125,9 @@ func (s *loginServer) rotate(t *testing.T, n int) {
 // serve runs inboxd serve until the test ends.
 func (s *loginServer) serve(t *testing.T, flags []string) *rig.Instance {
 	t.Helper()
-	addresses, log, ended := rig.FreeAddresses(t, 2), &rig.LockedBuffer{}, make(chan struct{})
+	addresses := rig.FreeAddresses(t, 2)
+	log := &rig.LockedBuffer{}
+	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
 		program.Run(t.Context(), append([]string{
@@ -178,7 +180,8 @@ func TestRotatedCredentials(t *testing.T) {
 				t.Errorf("doctor hasn't read the database: %+v", found)
 			}
 
-			shop, i := rig.OpenShop(t, s.URL), s.serve(t, flags)
+			shop := rig.OpenShop(t, s.URL)
+			i := s.serve(t, flags)
 			rig.RegisterShop(t, i)
 			rig.RegisterOutbox(t, i, "orders", fill(test.outbox))
 			i.Say(t, 0, "sources", "create", "mock", "--provider", "stripe", "--mock")
@@ -211,7 +214,8 @@ func TestRotatedCredentials(t *testing.T) {
 func TestUnusablePassword(t *testing.T) {
 	t.Parallel()
 	const file, command = "--database-password-file", "--database-password-command"
-	database, dir := rig.NewWorld(t).URL, t.TempDir()
+	database := rig.NewWorld(t).URL
+	dir := t.TempDir()
 	noError(t, os.WriteFile(filepath.Join(dir, "empty"), []byte("\n"), 0o600))
 	for _, test := range []struct {
 		flags  []string

@@ -47,7 +47,8 @@ func TestExposedTables(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, service := rig.NewWorld(t), rig.NewWorld(t)
+	w := rig.NewWorld(t)
+	service := rig.NewWorld(t)
 	role := "anon_" + strings.ToLower(rand.Text())
 	w.Exec(t, `CREATE ROLE `+role+` NOLOGIN`)
 	grant := `DROP SCHEMA public CASCADE; CREATE SCHEMA public; GRANT USAGE ON SCHEMA public TO ` + role + `;

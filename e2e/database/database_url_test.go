@@ -67,7 +67,8 @@ func TestPastedDatabaseURLs(t *testing.T) {
 func TestDatabaseErrorsNameTheCause(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, nil)
-	w, at := rig.WorldAt(t, cluster.URL("")), cluster.URL("")
+	w := rig.WorldAt(t, cluster.URL(""))
+	at := cluster.URL("")
 	w.Exec(t, `CREATE ROLE stranger LOGIN; CREATE ROLE limited LOGIN CONNECTION LIMIT 0;
 		CREATE ROLE fenced LOGIN; GRANT SELECT ON ALL TABLES IN SCHEMA public TO fenced`)
 	w.Exec(t, `CREATE DATABASE empty`)
@@ -128,7 +129,8 @@ func TestUnreadyNamesTheCause(t *testing.T) {
 	var running sync.WaitGroup
 	running.Go(func() { _ = g.Run(t.Context()) })
 	t.Cleanup(running.Wait)
-	public, admin := g.PublicURL(), g.AdminURL()
+	public := g.PublicURL()
+	admin := g.AdminURL()
 	const want = "run `inboxd migrate up`"
 	rig.Eventually(t, "/readyz names the cause", func() bool {
 		status, text := rig.Get(t, admin+"/readyz")

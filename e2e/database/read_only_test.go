@@ -62,7 +62,8 @@ func TestReadOnly(t *testing.T) {
 	}
 	ctx, end := context.WithCancel(t.Context())
 	defer end()
-	shown, ended := new(rig.LockedBuffer), make(chan int)
+	shown := new(rig.LockedBuffer)
+	ended := make(chan int)
 	go func() {
 		ended <- program.Run(ctx, []string{"tail", "--since", "1h", "--api", replica.Admin, "--token", replica.Token},
 			shown, shown, nil)

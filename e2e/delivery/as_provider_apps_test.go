@@ -60,7 +60,8 @@ func TestUnchangedApps(t *testing.T) {
 	}
 	w := rig.NewWorld(t)
 	i := w.Start(t, func(cfg *gateway.Config) { cfg.Settings.PublicURL = "https://hooks.example" })
-	senders, secrets := map[string]*mockProvider{}, map[string]string{}
+	senders := map[string]*mockProvider{}
+	secrets := map[string]string{}
 	for _, app := range apps {
 		var settings map[string]any
 		if app.expires {

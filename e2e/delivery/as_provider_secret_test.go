@@ -21,7 +21,8 @@ import (
 func TestWhoGetsASourcesSecret(t *testing.T) {
 	t.Parallel()
 	const token = "k7Qm2Xv9Lr4Tz8Wc"
-	allowed, private := filepath.Join(t.TempDir(), "allowed"), filepath.Join(t.TempDir(), "private")
+	allowed := filepath.Join(t.TempDir(), "allowed")
+	private := filepath.Join(t.TempDir(), "private")
 	for _, file := range []string{allowed, private} {
 		if err := os.WriteFile(file, []byte(token), 0o600); err != nil {
 			t.Fatal(err)

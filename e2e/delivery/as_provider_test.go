@@ -220,7 +220,8 @@ func TestAsProviderRequest(t *testing.T) {
 	t.Parallel()
 	_, i := startWithPublicURL(t)
 	url, next := newRecorder(t, nil)
-	stripe, svix := registerMock(t, i, "stripe", "stripe", "", nil), registerMock(t, i, "svix", "svix", "", nil)
+	stripe := registerMock(t, i, "stripe", "stripe", "", nil)
+	svix := registerMock(t, i, "svix", "svix", "", nil)
 	standard := registerMock(t, i, "standard", "standard-webhooks", "v1", nil)
 	adyen := registerMock(t, i, "adyen", "adyen", "", nil)
 	gocardless := registerMock(t, i, "gocardless", "gocardless", "", nil)
@@ -246,16 +247,19 @@ func TestAsProviderRequest(t *testing.T) {
 	}
 
 	standard.send(t, i, time.Now())
-	if got = next(); standard.verify(got) != nil || got.Header.Get("Webhook-Id") != got.Header.Get("Inbox-Message-Id") {
+	got = next()
+	if standard.verify(got) != nil || got.Header.Get("Webhook-Id") != got.Header.Get("Inbox-Message-Id") {
 		t.Errorf("a provider of Standard Webhooks lacks its own headers: %v", got.Header)
 	}
 	svix.send(t, i, time.Now())
-	if got = next(); svix.verify(got) != nil || got.Header.Get("Webhook-Id") != "" {
+	got = next()
+	if svix.verify(got) != nil || got.Header.Get("Webhook-Id") != "" {
 		t.Errorf("Svix's headers are mixed with inboxd's: %v", got.Header)
 	}
 
 	adyen.send(t, i, time.Now())
-	if got = next(); !bytes.HasPrefix(got.body, []byte(`{"live": "false", "notificationItems": [{`)) ||
+	got = next()
+	if !bytes.HasPrefix(got.body, []byte(`{"live": "false", "notificationItems": [{`)) ||
 		adyen.verify(got) != nil || receiver.Verify(got.Header, got.body, secret) != nil {
 		t.Errorf("an item doesn't arrive in its batch, with both signatures: %s", got.body)
 	}
@@ -277,7 +281,8 @@ func TestAsProviderChoosesTheSecret(t *testing.T) {
 		t.Run(provider, func(t *testing.T) {
 			t.Parallel()
 			_, i := startWithPublicURL(t)
-			live, test := registerMock(t, i, "shop", provider, "", nil), registerMock(t, i, "test", provider, "", nil)
+			live := registerMock(t, i, "shop", provider, "", nil)
+			test := registerMock(t, i, "test", provider, "", nil)
 			renewed := registerMock(t, i, "renewed", provider, "", nil)
 			test.source = "shop"
 			i.Call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": append(live.secrets, test.secrets...)}, nil)
@@ -355,10 +360,10 @@ func TestAsProviderSettings(t *testing.T) {
 func TestAsProviderKeepsSignaturesFromOthers(t *testing.T) {
 	t.Parallel()
 	w, i := startWithPublicURL(t)
-	ours, theirs := registerMock(t, i, "a-shop", "stripe", "", map[string]any{
+	ours := registerMock(t, i, "a-shop", "stripe", "", map[string]any{
 		"timestamp": map[string]any{"tolerance": "2h"},
-	}),
-		registerMock(t, i, "b-shop", "stripe", "", nil)
+	})
+	theirs := registerMock(t, i, "b-shop", "stripe", "", nil)
 	as := func(token map[string]any) *rig.Instance {
 		return &rig.Instance{Admin: i.Admin, Token: rig.CreateToken(t, i, token)}
 	}

@@ -94,7 +94,8 @@ func TestBreakerOpensAndCloses(t *testing.T) {
 			heard("breaker.closed stock", "breaker.opened books", "breaker.opened stock")()
 	})
 	shown = client.HandlerView{}
-	if i.Call(t, http.MethodGet, "/handlers/stock", nil, &shown); shown.Breaker != nil {
+	i.Call(t, http.MethodGet, "/handlers/stock", nil, &shown)
+	if shown.Breaker != nil {
 		t.Errorf("the API still shows %+v", shown.Breaker)
 	}
 	w.CheckClean(t)

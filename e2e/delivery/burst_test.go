@@ -26,7 +26,8 @@ func TestBursts(t *testing.T) {
 		for _, d := range pulled {
 			got = append(got, string(d.Body))
 		}
-		if slices.Sort(got); !slices.Equal(got, want) {
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
 			t.Fatalf("the worker got %q, want %q", got, want)
 		}
 		worker.Report(t, "done", pulled...)
@@ -67,7 +68,8 @@ func TestBursts(t *testing.T) {
 
 	// A tenant above its rate waits while another passes it, until it is released.
 	i.Expect(t, 0, "handlers change worker --delay 0s")
-	first, second := post(`{"order":"b","shop":"big"}`), post(`{"order":"c","shop":"big"}`)
+	first := post(`{"order":"b","shop":"big"}`)
+	second := post(`{"order":"c","shop":"big"}`)
 	take(first, post(`{"order":"d","shop":"small"}`))
 	if listed := i.Command(t, 0, "handlers", "tenants", "worker"); !strings.Contains(listed, "big") ||
 		strings.Contains(listed, "small") {

@@ -60,12 +60,14 @@ func TestTwoEventsOfOneFact(t *testing.T) {
 		t.Fatalf("the update is %+v, want a duplicate of %s", m, first)
 	}
 	var list client.MessageList
-	if i.Call(t, http.MethodGet, "/messages?status=DUPLICATE", nil, &list); len(list.Items) != 1 ||
+	i.Call(t, http.MethodGet, "/messages?status=DUPLICATE", nil, &list)
+	if len(list.Items) != 1 ||
 		list.Items[0].ID != update {
 		t.Errorf("the duplicates are %+v, want the update", list.Items)
 	}
 	var story client.Timeline
-	if i.Call(t, http.MethodGet, "/messages/"+update+"/timeline", nil, &story); !rig.Tells(story, "duplicate",
+	i.Call(t, http.MethodGet, "/messages/"+update+"/timeline", nil, &story)
+	if !rig.Tells(story, "duplicate",
 		"message "+first) {
 		t.Errorf("the events are %+v, want one that says of what it is a duplicate", story.Events)
 	}

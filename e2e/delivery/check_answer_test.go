@@ -18,7 +18,8 @@ import (
 func TestCheckAnswer(t *testing.T) {
 	t.Parallel()
 	w, i := startWithPublicURL(t)
-	pay, shop := registerMock(t, i, "pay", "alipay", "", nil), registerMock(t, i, "shop", "stripe", "", nil)
+	pay := registerMock(t, i, "pay", "alipay", "", nil)
+	shop := registerMock(t, i, "shop", "stripe", "", nil)
 	var answer atomic.Value
 	answer.Store("fail")
 	app := rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) { fmt.Fprint(w, answer.Load()) })

@@ -28,7 +28,8 @@ func TestConnectForEverySheet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	mocks, flags := map[string]*inbox.Source{}, map[string][]string{}
+	mocks := map[string]*inbox.Source{}
+	flags := map[string][]string{}
 	for _, name := range catalog.Names() {
 		if name == inbox.ProviderQueue {
 			continue

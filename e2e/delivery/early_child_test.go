@@ -95,7 +95,8 @@ func TestPassAfterIsOffered(t *testing.T) {
 	if got := noteCommands(t, i, "no_pass_after"); !slices.Equal(got, []string{sooner}) {
 		t.Errorf("no_pass_after has the commands %q", got)
 	}
-	if i.Shell(t, sooner); noteCommands(t, i, "no_pass_after") != nil {
+	i.Shell(t, sooner)
+	if noteCommands(t, i, "no_pass_after") != nil {
 		t.Error("the note has outlasted its command")
 	}
 	i.Expect(t, 0, "handlers change books --pass-rejected=false", blocks)

@@ -74,7 +74,8 @@ func TestExpressionsReadWrappedEvents(t *testing.T) {
 		expression := test.cents + "==4200"
 		var page client.MessageList
 		query := url.Values{"source": {test.provider}, "expression": {expression}}
-		if admin.Call(t, http.MethodGet, "/messages?"+query.Encode(), nil, &page); len(page.Items) != 1 {
+		admin.Call(t, http.MethodGet, "/messages?"+query.Encode(), nil, &page)
+		if len(page.Items) != 1 {
 			t.Errorf("%s: the search found %d messages, want 1", test.provider, len(page.Items))
 		}
 		admin.Expect(t, 0, "handlers try --source "+test.provider+" --transform ["+test.cents+"]", "output: [4200]")

@@ -112,7 +112,8 @@ func TestFunctionThatHangs(t *testing.T) {
 	}
 	note := func(context.Context, pgx.Tx, *receiver.Delivery) error { return nil }
 	i := w.Start(t, func(cfg *gateway.Config) {
-		cfg.Functions, cfg.Settings.Drain = map[string]gateway.Function{"hang": hang, "note": note}, time.Millisecond
+		cfg.Functions = map[string]gateway.Function{"hang": hang, "note": note}
+		cfg.Settings.Drain = time.Millisecond
 	})
 	rig.RegisterShop(t, i)
 	for _, name := range []string{"hang", "note"} {

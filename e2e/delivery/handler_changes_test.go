@@ -18,10 +18,12 @@ import (
 func TestIntakeBesideManyChanges(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
-	one, two := w.Start(t), w.Start(t)
+	one := w.Start(t)
+	two := w.Start(t)
 	rig.RegisterShop(t, one)
 	down := rig.NewDownstream(t, nil)
-	scripts, handlers := 4, long.Or(15, 50)
+	scripts := 4
+	handlers := long.Or(15, 50)
 	var registering errgroup.Group
 	for script := range scripts {
 		registering.Go(func() error {

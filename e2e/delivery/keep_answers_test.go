@@ -37,7 +37,8 @@ func TestKeepAnswers(t *testing.T) {
 	wantFound := func(by *rig.Instance, filter string, n int) []client.Delivery {
 		t.Helper()
 		var list client.DeliveryList
-		if by.Call(t, http.MethodGet, "/deliveries?text=fatal"+filter, nil, &list); len(list.Items) != n {
+		by.Call(t, http.MethodGet, "/deliveries?text=fatal"+filter, nil, &list)
+		if len(list.Items) != n {
 			t.Fatalf("the search with %q finds %d deliveries, want %d", filter, len(list.Items), n)
 		}
 		return list.Items

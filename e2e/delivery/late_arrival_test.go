@@ -78,7 +78,8 @@ func TestLateEventOverwritesNothing(t *testing.T) {
 
 	// Both are seen: in the list by error class, and in the timeline.
 	var held client.DeliveryList
-	if i.Call(t, http.MethodGet, "/deliveries?error_class=late", nil, &held); len(held.Items) != 1 ||
+	i.Call(t, http.MethodGet, "/deliveries?error_class=late", nil, &held)
+	if len(held.Items) != 1 ||
 		held.Items[0].Handler != "hold" {
 		t.Fatalf("the held deliveries are %+v", held.Items)
 	}

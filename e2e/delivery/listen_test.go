@@ -110,7 +110,8 @@ type listening struct {
 func startListen(t *testing.T, i *rig.Instance, token string, args ...string) *listening {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
-	l, status := &listening{cancel: cancel}, make(chan int, 1)
+	l := &listening{cancel: cancel}
+	status := make(chan int, 1)
 	args = append([]string{"listen", "--api", i.Admin, "--token", token}, args...)
 	go func() { status <- program.Run(ctx, args, &l.output, &l.output, nil) }()
 	l.wait = sync.OnceValue(func() int { return <-status })
@@ -134,7 +135,9 @@ func TestListenBesideProduction(t *testing.T) {
 	rig.RegisterShop(t, i)
 	i.Expect(t, 0, "sources create other --provider stripe --mock")
 	postEvent(t, i, "earlier")
-	production, ann, bob := newLocalService(t), newLocalService(t), newLocalService(t)
+	production := newLocalService(t)
+	ann := newLocalService(t)
+	bob := newLocalService(t)
 	rig.RegisterHandler(t, i, "books", "http://"+production.address, map[string]any{"sources": []string{"shop"}})
 	bobToken := rig.CreateToken(t, i, map[string]any{"name": "bob", "role": "operate", "sources": []string{"shop"}})
 	annListens := startListen(t, i, i.Token, ann.address, "--source", "shop", "--type", "pa*")
@@ -147,7 +150,8 @@ func TestListenBesideProduction(t *testing.T) {
 	annListens.await(t, "  shop  paid  200  ")
 	bobListens.await(t, `"source":"shop","message_type":"paid","attempt":1,"ok":true,"status":200`)
 
-	got, want := ann.await(t, 1)[0], production.await(t, 1)[0]
+	got := ann.await(t, 1)[0]
+	want := production.await(t, 1)[0]
 	secret := signingSecret.FindString(annListens.output.String())
 	if err := receiver.Verify(got.header, []byte(got.body), secret); err != nil {
 		t.Errorf("Verify with the printed secret = %v", err)
@@ -332,7 +336,8 @@ func startTmux(t *testing.T, d rig.Developer, command string) tmux {
 // run returns the output of a tmux command, and its error.
 func (term tmux) run(args ...string) string {
 	cmd := exec.Command("tmux", append([]string{"-u", "-S", term.socket}, args...)...)
-	cmd.Dir, cmd.Env = term.Dir, term.Env
+	cmd.Dir = term.Dir
+	cmd.Env = term.Env
 	output, err := cmd.CombinedOutput()
 	if err != nil {
 		return fmt.Sprintf("%s%v", output, err)
@@ -353,9 +358,12 @@ func (term tmux) await(t *testing.T, pattern string) (screen string) {
 
 func TestListenInTerminal(t *testing.T) {
 	t.Parallel()
-	w, admin, local := rig.NewWorld(t), rig.FreeAddresses(t, 1)[0], newLocalService(t)
+	w := rig.NewWorld(t)
+	admin := rig.FreeAddresses(t, 1)[0]
+	local := newLocalService(t)
 	onAdmin := func(c *gateway.Config) { c.Settings.AdminListen = admin }
-	i, proxy := w.Start(t, onAdmin), newCuttingProxy(t, admin)
+	i := w.Start(t, onAdmin)
+	proxy := newCuttingProxy(t, admin)
 	rig.RegisterShop(t, i)
 	d := rig.NewDeveloper(t).With("BROWSER=./browser")
 	d.Expect(t, 0, `printf '#!/bin/sh\necho "$1" >opened\n' >browser && chmod +x browser`)

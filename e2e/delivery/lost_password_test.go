@@ -41,7 +41,8 @@ func TestABacklogGetsNoNewPassword(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w, reference := rig.NewWorld(t), rig.TempFile(t, old)
+			w := rig.NewWorld(t)
+			reference := rig.TempFile(t, old)
 			i := w.Start(t, func(c *gateway.Config) { c.Settings.CredentialRefs = []string{"file:" + reference} })
 			app, request := newRecorder(t, func(received) int { return http.StatusInternalServerError })
 			i.Expect(t, 0, "connect revenuecat --name shop --to "+app+"?token=one --secret-file "+reference)

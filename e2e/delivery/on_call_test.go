@@ -139,7 +139,8 @@ func TestGuessesNameTheRetry(t *testing.T) {
 		{"/jobs", `{"action": "retry", "filter": {"handler": "app"}, "dry_run": true}`},
 		{"/jobs", `{"action": "retry", "filter": {"handler": "app"}}`},
 	} {
-		if advice = post(guess[0], guess[1]); !strings.Contains(advice, `POST /api/v1/jobs with {"action": "replay"`) {
+		advice = post(guess[0], guess[1])
+		if !strings.Contains(advice, `POST /api/v1/jobs with {"action": "replay"`) {
 			t.Errorf("POST %s with %s says %q", guess[0], guess[1], advice)
 		}
 	}

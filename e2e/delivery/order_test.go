@@ -156,7 +156,8 @@ func TestBlockedKeys(t *testing.T) {
 	for cursor := ""; ; {
 		var page client.BlockedKeyList
 		i.Call(t, http.MethodGet, "/handlers/books/blocked?limit=2"+cursor, nil, &page)
-		if found = append(found, page.Items...); page.Next == nil {
+		found = append(found, page.Items...)
+		if page.Next == nil {
 			break
 		}
 		cursor = "&cursor=" + *page.Next

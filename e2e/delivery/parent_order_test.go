@@ -50,7 +50,8 @@ func TestStoriesThroughAnOutage(t *testing.T) {
 		t.Run(provider, func(t *testing.T) {
 			t.Parallel()
 			w := rig.NewWorld(t)
-			i, address := w.Start(t), rig.FreeAddresses(t, 1)[0]
+			i := w.Start(t)
+			address := rig.FreeAddresses(t, 1)[0]
 			output := i.Command(t, 0,
 				"connect", provider, "--to", "http://"+address, "--secret-file", rig.TempFile(t, storySecret))
 			sent := postStories(t, i, provider, regexp.MustCompile(`/in/\S+`).FindString(output))
@@ -99,7 +100,8 @@ func postStories(t *testing.T, i *rig.Instance, provider, path string) map[strin
 		for s, story := range stories {
 			prefix := fmt.Sprintf("customer%d-story%d-", customer, s)
 			for n, e := range story.Events {
-				id, now := fmt.Sprint(prefix, n), time.Now()
+				id := fmt.Sprint(prefix, n)
+				now := time.Now()
 				body := strings.NewReplacer("$id", id, "$type", e.Type, "$n", strconv.Itoa(10+customer),
 					"$unix", fmt.Sprint(now.Unix()), "$time", now.Format(time.RFC3339)).Replace(e.Body)
 				r, err := sender.Sign(providers.Draft{
@@ -195,7 +197,8 @@ func TestParentKeyIsOffered(t *testing.T) {
 	i.Expect(t, 0, "connect stripe --variant objects --to "+rig.NewDownstream(t, nil).URL+
 		" --secret-file "+rig.TempFile(t, storySecret), "by-payment is recommended")
 	i.Expect(t, 0, "handlers pause stripe")
-	if postRefund(t, i, "a", 1); len(findings()) > 0 {
+	postRefund(t, i, "a", 1)
+	if len(findings()) > 0 {
 		t.Errorf("with a backlog, the findings are %v", rig.Kinds(findings()))
 	}
 	i.Expect(t, 0, "handlers resume stripe")
@@ -205,7 +208,8 @@ func TestParentKeyIsOffered(t *testing.T) {
 		{`sources change stripe --settings {"ordering_key":"{json:id}"}`, "sources change stripe --settings {}"},
 		{"handlers change stripe --ordering none", "handlers change stripe --ordering key"},
 	} {
-		if i.Expect(t, 0, change[0]); len(findings()) > 0 {
+		i.Expect(t, 0, change[0])
+		if len(findings()) > 0 {
 			t.Errorf("after %s, the findings are %v", change[0], rig.Kinds(findings()))
 		}
 		i.Expect(t, 0, change[1])
@@ -214,7 +218,8 @@ func TestParentKeyIsOffered(t *testing.T) {
 	if len(found) != 1 || found[0].Kind != "no_parent_key" || found[0].Severity != client.SeverityNote {
 		t.Fatalf("the findings are %+v, want the note no_parent_key", found)
 	}
-	if i.Shell(t, found[0].Commands[0]); len(findings()) > 0 {
+	i.Shell(t, found[0].Commands[0])
+	if len(findings()) > 0 {
 		t.Errorf("after the note's command, the findings are %v", rig.Kinds(findings()))
 	}
 	postRefund(t, i, "b", 2)

@@ -234,7 +234,8 @@ func TestGoneIsARejectionAfterASuccess(t *testing.T) {
 	i.MustPost(t, "gone third", `{"order": "d"}`)
 	i.MustPost(t, "shipped", `{"order": "d"}`)
 	endHold(t, w, i, 3)
-	if awaitDone(t, w, 2); isPaused() {
+	awaitDone(t, w, 2)
+	if isPaused() {
 		t.Error("a handler that has just accepted messages is paused")
 	}
 }

@@ -53,7 +53,9 @@ func startProgram(t *testing.T, env []string, name string, args ...string) (outp
 	t.Helper()
 	output = &rig.LockedBuffer{}
 	cmd := exec.Command(name, args...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), env...), output, output
+	cmd.Env = append(os.Environ(), env...)
+	cmd.Stdout = output
+	cmd.Stderr = output
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +64,8 @@ func startProgram(t *testing.T, env []string, name string, args ...string) (outp
 		_ = cmd.Wait()
 	})
 	t.Cleanup(func() {
-		if kill(); t.Failed() {
+		kill()
+		if t.Failed() {
 			t.Logf("output of %s:\n%s", name, rig.LastLines(output.String(), 20))
 		}
 	})
@@ -126,7 +129,8 @@ func TestPullStorm(t *testing.T) {
 			worker.URL, worker.Token, worker.Secret, service.URL+path)
 		return kill
 	}
-	killA, killB := startWorker("/a"), startWorker("/b")
+	killA := startWorker("/a")
+	killB := startWorker("/b")
 	for n, restart := range []func(){
 		func() { killA(); startWorker("/a") },
 		func() { server.Kill(); w.StartProcess(t, addresses[0], addresses[1]) },
@@ -158,7 +162,8 @@ func TestPullStorm(t *testing.T) {
 		repeated += min(len(attempts)-1, 1)
 	}
 	mu.Unlock()
-	if t.Logf("%d deliveries, %d of them came more than once", total, repeated); repeated == 0 {
+	t.Logf("%d deliveries, %d of them came more than once", total, repeated)
+	if repeated == 0 {
 		t.Error("no delivery came again, so the kills interrupted nothing")
 	}
 	w.CheckClean(t)
@@ -179,7 +184,8 @@ func TestPullLoopsOfTheManual(t *testing.T) {
 			if err := os.WriteFile(file, code, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			w, address := rig.NewWorld(t), rig.FreeAddresses(t, 1)[0]
+			w := rig.NewWorld(t)
+			address := rig.FreeAddresses(t, 1)[0]
 			listen := func(cfg *gateway.Config) { cfg.Settings.AdminListen = address }
 			i := w.Start(t, listen)
 			rig.RegisterShop(t, i)

@@ -51,7 +51,8 @@ func TestPullRefusesItemsOneByOne(t *testing.T) {
 		t.Errorf("extend = %d, %+v, want 200 with two refused items", status, answer)
 	}
 
-	items, want := []string{item(0, done)}, []string(nil)
+	items := []string{item(0, done)}
+	want := []string(nil)
 	for _, bad := range []struct{ item, field string }{
 		{item(1, `, "result": "ok"`), ".result"},
 		{item(1, ""), ".result"},

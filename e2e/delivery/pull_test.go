@@ -58,7 +58,8 @@ func TestPulledRequestEqualsPushedOne(t *testing.T) {
 	_ = response.Body.Close()
 
 	d := worker.Pull(t, 1)[0]
-	got, want := rig.HeaderOf(d), <-pushed
+	got := rig.HeaderOf(d)
+	want := <-pushed
 	if err := receiver.Verify(got, d.Body, worker.Secret); err != nil || !bytes.Equal(d.Body, body) {
 		t.Errorf("the body is %q and its signature gives %v, want %q and no error", d.Body, err, body)
 	}
@@ -354,7 +355,8 @@ func TestIdlePolls(t *testing.T) {
 		return i.Metric(t, `inboxd_polls_waiting{handler="worker"}`) == polls
 	})
 	connections := w.Count(t, `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()`)
-	if t.Logf("%d polls wait, with %d database connections", polls, connections); connections > 50 {
+	t.Logf("%d polls wait, with %d database connections", polls, connections)
+	if connections > 50 {
 		t.Errorf("there are %d database connections", connections)
 	}
 	rig.PostToShop(t, i, "{}", "m1")

@@ -46,9 +46,13 @@ func TestReplayFailedRefusesLateDeliveries(t *testing.T) {
 		"--failed --all":                   {object{"failed": true, "all": true}, false},
 	} {
 		t.Run(flags, func(t *testing.T) {
-			wantStatus, wantExit, texts := http.StatusOK, 0, []string{}
+			wantStatus := http.StatusOK
+			wantExit := 0
+			texts := []string{}
 			if test.refused {
-				wantStatus, wantExit, texts = http.StatusConflict, rig.ExitConflict, []string{"books", "--last-error-class late"}
+				wantStatus = http.StatusConflict
+				wantExit = rig.ExitConflict
+				texts = []string{"books", "--last-error-class late"}
 			}
 			job := object{"action": "replay", "filter": test.filter, "dry_run": true}
 			status, err := rig.Operators{URL: i.Admin, Token: i.Token}.Call(t.Context(), http.MethodPost, "/jobs", job, nil)

@@ -174,7 +174,8 @@ func (r *sequenceRun) serve(t *testing.T, w http.ResponseWriter, req *http.Reque
 	defer r.mu.Unlock()
 	answer := cmp.Or(r.success, appAnswer{status: http.StatusOK})
 	if id == r.failsAt && !r.failed {
-		r.failed, answer = true, cmp.Or(r.failure, appAnswer{status: http.StatusInternalServerError})
+		r.failed = true
+		answer = cmp.Or(r.failure, appAnswer{status: http.StatusInternalServerError})
 	} else {
 		r.accepted = append(r.accepted, id)
 	}
@@ -234,7 +235,8 @@ func (r *sequenceRun) checkAccepted(t *testing.T, want []string) {
 			WHERE h.name = $1`, r.name)
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		got, failed = slices.Clone(r.accepted), r.failed
+		got = slices.Clone(r.accepted)
+		failed = r.failed
 		return open == 0 || len(got) > len(want)
 	})
 	if r.unordered != "" {

@@ -84,7 +84,8 @@ type vendor struct {
 func newVendor(t *testing.T, source inbox.Source) *vendor {
 	t.Helper()
 	v := &vendor{source: source, began: time.Now().Add(-time.Minute)}
-	folder, file := t.TempDir(), source.Provider+".yaml"
+	folder := t.TempDir()
+	file := source.Provider + ".yaml"
 	sheet := string(rig.ReadFile(t, "../../providers/sheets/"+file))
 	if !strings.Contains(sheet, "\nsettings:") {
 		sheet += "\nsettings: [config]\n"
@@ -103,7 +104,8 @@ func newVendor(t *testing.T, source inbox.Source) *vendor {
 
 func (v *vendor) verifier(t *testing.T, sample update) *providers.Verifier {
 	t.Helper()
-	source, settings := v.source, map[string]any{"sample": sample}
+	source := v.source
+	settings := map[string]any{"sample": sample}
 	if err := json.Unmarshal([]byte(cmp.Or(string(source.Settings), "{}")), &settings); err != nil {
 		t.Fatal(err)
 	}

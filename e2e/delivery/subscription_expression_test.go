@@ -49,8 +49,9 @@ func TestExpression(t *testing.T) {
 		return s, why
 	}
 
-	large, small, odd := post("m1", `{"amount": 100}`, 200), post("m2", `{"amount": 99}`, 200),
-		post("m3", `{"total": 100}`, 200)
+	large := post("m1", `{"amount": 100}`, 200)
+	small := post("m2", `{"amount": 99}`, 200)
+	odd := post("m3", `{"total": 100}`, 200)
 	if got := fmt.Sprint(handlersOf(large), handlersOf(small), handlersOf(odd)); got != "[large] [] []" {
 		t.Errorf("the messages went to %s, want the first one alone to its handler", got)
 	}
@@ -64,7 +65,8 @@ func TestExpression(t *testing.T) {
 		t.Errorf("the odd one: %+v, not routed since %q", s.Events, why)
 	}
 	const failures = `inboxd_expression_failures_total{handler="large"}`
-	if post("m3", `{"total": 100}`, 200); i.Metric(t, failures) != 1 { // a duplicate
+	post("m3", `{"total": 100}`, 200)
+	if i.Metric(t, failures) != 1 { // a duplicate
 		t.Errorf("%s = %v, want 1", failures, i.Metric(t, failures))
 	}
 
@@ -102,7 +104,8 @@ func TestExpression(t *testing.T) {
 		"action": "replay", "filter": map[string]any{"status": "UNROUTED", "source": "shop"}, "dry_run": true,
 	}
 	var plan client.JobPlan
-	if i.Call(t, http.MethodPost, "/jobs", job, &plan); plan.Deliveries != 0 {
+	i.Call(t, http.MethodPost, "/jobs", job, &plan)
+	if plan.Deliveries != 0 {
 		t.Errorf("a job would replay %+v, want nothing", plan)
 	}
 	i.Call(t, http.MethodPatch, "/handlers/large", map[string]any{

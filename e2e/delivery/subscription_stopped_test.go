@@ -48,7 +48,8 @@ func TestStoppedExpression(t *testing.T) {
 		t.Fatalf("%d deliveries are parked and %d messages were sent, want 6 and 0", n, down.Distinct())
 	}
 	var timeline client.Timeline
-	if i.Call(t, http.MethodGet, "/messages/"+arrived+"/timeline", nil, &timeline); !rig.Tells(timeline, "parked",
+	i.Call(t, http.MethodGet, "/messages/"+arrived+"/timeline", nil, &timeline)
+	if !rig.Tells(timeline, "parked",
 		reason) {
 		t.Errorf("the timeline is %+v, want the reason", timeline.Events)
 	}

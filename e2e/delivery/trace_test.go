@@ -79,10 +79,12 @@ func TestTrace(t *testing.T) {
 	})
 	w := rig.NewWorld(t)
 	front := w.Start(t, func(cfg *gateway.Config) {
-		cfg.TraceFromEnvironment, cfg.Settings.Roles = true, []string{"ingest", "admin"}
+		cfg.TraceFromEnvironment = true
+		cfg.Settings.Roles = []string{"ingest", "admin"}
 	})
 	back := w.Start(t, func(cfg *gateway.Config) {
-		cfg.TraceFromEnvironment, cfg.Settings.Roles = true, []string{"processor", "admin"}
+		cfg.TraceFromEnvironment = true
+		cfg.Settings.Roles = []string{"processor", "admin"}
 		cfg.Functions, cfg.Log = map[string]gateway.Function{"book": book}, zerolog.New(&log)
 	})
 	rig.RegisterShop(t, back)
@@ -169,7 +171,8 @@ func TestTraceThroughOutboxAndQueue(t *testing.T) {
 	books := rig.NewDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
 		parents <- r.Header.Get("Traceparent")
 	})
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	i := w.Start(t, func(cfg *gateway.Config) { cfg.TraceFromEnvironment = true })
 	credentials := rig.CredentialsFile(t,
 		`{"basic": {"username": "`+natstest.User+`", "password": "`+natstest.Password+`"}}`)

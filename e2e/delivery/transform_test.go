@@ -45,7 +45,8 @@ func TestTransform(t *testing.T) {
 		sent      = `{"order":9007199254740993}`
 	)
 	w := rig.NewWorld(t)
-	i, admin := w.Start(t), w.Start(t, rig.OnlyAdmin)
+	i := w.Start(t)
+	admin := w.Start(t, rig.OnlyAdmin)
 	rig.RegisterShop(t, i)
 	erp, toERP := recordingHandler(t)
 	books, toBooks := recordingHandler(t)

@@ -42,7 +42,8 @@ func TestTypeInURLAndHost(t *testing.T) {
 	}
 	i.Expect(t, 0, "handlers change app --signed-url http://public.example/hooks/{type}")
 	got := want(routed)
-	if got.Host = "public.example"; square.verify(got) != nil {
+	got.Host = "public.example"
+	if square.verify(got) != nil {
 		t.Errorf("an app with its URL in a setting: %v", square.verify(got))
 	}
 	var list client.DeliveryList

@@ -44,7 +44,8 @@ func TestUnroutedIsSeenAndReplayed(t *testing.T) {
 		t.Errorf("the UNROUTED messages are %+v", messages.Items)
 	}
 	var outcomes client.OutcomeList
-	if i.Call(t, http.MethodGet, "/outcomes?result=UNROUTED", nil, &outcomes); len(outcomes.Items) != 2 {
+	i.Call(t, http.MethodGet, "/outcomes?result=UNROUTED", nil, &outcomes)
+	if len(outcomes.Items) != 2 {
 		t.Errorf("the UNROUTED outcomes are %+v", outcomes.Items)
 	}
 	for _, id := range []string{alone, unwanted} {
@@ -84,7 +85,8 @@ func TestUnroutedIsSeenAndReplayed(t *testing.T) {
 	if got := handler.Distinct(); got != 2 {
 		t.Errorf("the handler got %d messages, want 2", got)
 	}
-	if i.Call(t, http.MethodGet, "/messages?status=UNROUTED", nil, &messages); len(messages.Items) != 0 {
+	i.Call(t, http.MethodGet, "/messages?status=UNROUTED", nil, &messages)
+	if len(messages.Items) != 0 {
 		t.Errorf("still UNROUTED: %+v", messages.Items)
 	}
 	w.CheckClean(t)

@@ -18,7 +18,8 @@ func TestFailingTasks(t *testing.T) {
 	w.Exec(t, `ALTER TABLE lane RENAME TO hidden_lane`)
 	w.Exec(t, `ALTER TABLE partition_expiry RENAME TO hidden_expiry`) // for retention
 	w.Exec(t, `ALTER FUNCTION make_partition RENAME TO hidden`)
-	leader, other := w.Start(t), w.Start(t, rig.OnlyAdmin)
+	leader := w.Start(t)
+	other := w.Start(t, rig.OnlyAdmin)
 	await := func(task, event string) {
 		t.Helper()
 		series := fmt.Sprintf(`inboxd_task_timestamp_seconds{event=%q,task=%q}`, event, task)

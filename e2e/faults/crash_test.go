@@ -309,7 +309,8 @@ func TestKilledServerThatFlushesLate(t *testing.T) {
 // server, inboxd follows.
 func TestReadOnlyAndFailover(t *testing.T) {
 	t.Parallel()
-	old, next := pgtest.Cluster(t, nil), pgtest.Cluster(t, nil)
+	old := pgtest.Cluster(t, nil)
+	next := pgtest.Cluster(t, nil)
 	name := newSwitch(t, old.URL(""))
 	w := rig.WorldAt(t, old.URL(""))
 	addresses := rig.FreeAddresses(t, 2)
@@ -530,7 +531,8 @@ func TestPausedProcessorWritesBackLate(t *testing.T) {
 	addresses := rig.FreeAddresses(t, 4)
 	slow := w.StartProcess(t, addresses[0], addresses[1])
 	rig.RegisterShop(t, &slow.Instance)
-	reached, resume := make(chan struct{}), make(chan struct{})
+	reached := make(chan struct{})
+	resume := make(chan struct{})
 	handler.Answer = func(http.ResponseWriter, *http.Request, []byte) {
 		if calls.Add(1) == 1 {
 			close(reached)
@@ -602,7 +604,9 @@ FROM unnest(ARRAY ['inbox_message', 'outcome', 'attempt']) AS t,
 	}
 	cfg := rig.DefaultConfig(w.URL)
 	settings := &cfg.Settings
-	settings.Listen, settings.AdminListen, settings.DrainDelay = "127.0.0.1:0", "127.0.0.1:0", 0
+	settings.Listen = "127.0.0.1:0"
+	settings.AdminListen = "127.0.0.1:0"
+	settings.DrainDelay = 0
 	settings.SecretKeys = rig.SecretKeys
 	ctx, cancel := context.WithCancel(context.Background())
 	g, err := gateway.New(ctx, cfg)

@@ -50,7 +50,8 @@ func TestFullDisk(t *testing.T) {
 	for sender := range senders {
 		wg.Go(func() {
 			for n := 0; ctx.Err() == nil; n++ {
-				id, body := fmt.Sprintf("m-%d-%d", sender, n), make([]byte, 200_000)
+				id := fmt.Sprintf("m-%d-%d", sender, n)
+				body := make([]byte, 200_000)
 				_, _ = rand.Read(body) // which can't be compressed
 				for ctx.Err() == nil {
 					status, header, err := rig.PostShop(ctx, http.DefaultClient, i.Public, id, body)

@@ -13,13 +13,15 @@ import (
 
 func TestAHeldDatabasePagesAtItsFirstWebhook(t *testing.T) {
 	t.Parallel()
-	w, pager := rig.NewWorld(t), alerttest.New(t, "pagerduty")
+	w := rig.NewWorld(t)
+	pager := alerttest.New(t, "pagerduty")
 	var types rig.LockedBuffer
 	plain := rig.NewDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
 		_, _ = types.Write([]byte(r.Header.Get("Inbox-Message-Type") + " "))
 	})
 	w.Exec(t, `UPDATE copy_hold SET held_by = 'operator'`)
-	first, second := w.Start(t), w.Start(t)
+	first := w.Start(t)
+	second := w.Start(t)
 	rig.RegisterShop(t, first)
 	rig.RegisterHandler(t, first, "books", rig.NewDownstream(t, nil).URL, nil)
 	first.Expect(t, 0, "handlers create plain --source inboxd --type database.* --to "+plain.URL)

@@ -16,7 +16,9 @@ import (
 // notice follows when it can be stored.
 func TestRefusedRecoveryNotice(t *testing.T) {
 	t.Parallel()
-	w, pager, log := rig.NewWorld(t), rig.NewDownstream(t, nil), &rig.LockedBuffer{}
+	w := rig.NewWorld(t)
+	pager := rig.NewDownstream(t, nil)
+	log := &rig.LockedBuffer{}
 	i := w.Start(t, func(cfg *gateway.Config) { cfg.Log = zerolog.New(log) })
 	rig.RegisterHandler(t, i, "pager", pager.URL, map[string]any{
 		"sources": []string{"inboxd"}, "message_types": []string{"database.recovered"},

@@ -104,7 +104,8 @@ func TestFailuresLeaveNothingBehind(t *testing.T) {
 	goroutines, heap := has()
 	for range 50 { // each check allocates, so some run just after a collection
 		g, h := has()
-		goroutines, heap = min(goroutines, g), min(heap, h)
+		goroutines = min(goroutines, g)
+		heap = min(heap, h)
 	}
 	work(1500)
 	rig.Eventually(t, fmt.Sprintf("it has no more than %v goroutines and %.1f MB again, and a little", goroutines,

@@ -19,7 +19,8 @@ import (
 func TestEightConnections(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
-	role, password := "small_"+strings.ToLower(rand.Text()), rand.Text()
+	role := "small_" + strings.ToLower(rand.Text())
+	password := rand.Text()
 	w.Exec(t, `CREATE ROLE `+role+` LOGIN PASSWORD '`+password+`' CONNECTION LIMIT 8; GRANT `+
 		w.Pool.Config().ConnConfig.User+` TO `+role)
 	limited, err := url.Parse(w.URL)

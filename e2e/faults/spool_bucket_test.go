@@ -38,9 +38,11 @@ func slowBucket(t *testing.T) string {
 // outage and until the database takes the requests of all of them again.
 func TestSpoolingEndsInASlowBucket(t *testing.T) {
 	t.Parallel()
-	w, bucket := newSpoolWorld(t), slowBucket(t)
+	w := newSpoolWorld(t)
+	bucket := slowBucket(t)
 	inBucket := func(c *gateway.Config) { c.Settings.Spool = bucket }
-	first, books := w.Start(t, inBucket), rig.NewDownstream(t, nil)
+	first := w.Start(t, inBucket)
+	books := rig.NewDownstream(t, nil)
 	rig.RegisterHandler(t, first, "books", books.URL, map[string]any{"ordering": "key"})
 	rig.RegisterOrders(t, first)
 	instances := []*rig.Instance{first, w.Start(t, inBucket)}
@@ -61,11 +63,13 @@ func TestSpoolingEndsInASlowBucket(t *testing.T) {
 			for n := 0; !ended.Load(); n++ {
 				status, header, err := rig.PostShop(t.Context(), http.DefaultClient, instances[(key+n)%2].Public,
 					fmt.Sprintf("%d-%06d", key, n), fmt.Appendf(nil, `{"order": "%d"}`, key))
-				if sent.Add(1); status != http.StatusOK {
+				sent.Add(1)
+				if status != http.StatusOK {
 					t.Errorf("a request got %d, %v", status, err)
 					return
 				}
-				if sinceSpool.Add(1); header.Get("Inbox-Spooled") != "" {
+				sinceSpool.Add(1)
+				if header.Get("Inbox-Spooled") != "" {
 					sinceSpool.Store(0)
 				}
 			}

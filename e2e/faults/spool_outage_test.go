@@ -121,7 +121,8 @@ func spoolRange(t *testing.T, instances []*rig.Process, from, to int) {
 			}
 		})
 	}
-	if wg.Wait(); t.Failed() {
+	wg.Wait()
+	if t.Failed() {
 		t.FailNow()
 	}
 }

@@ -160,7 +160,8 @@ func TestSpoolFollowsItsDatabase(t *testing.T) {
 // TestSpoolIsNotForgotten: an instance is stopped during an outage, and comes back without its spool.
 func TestSpoolIsNotForgotten(t *testing.T) {
 	t.Parallel()
-	w, log := newSpoolWorld(t), &rig.LockedBuffer{}
+	w := newSpoolWorld(t)
+	log := &rig.LockedBuffer{}
 	i := w.startShop(t, func(c *gateway.Config) { c.Log = zerolog.New(log) })
 	w.stopDatabase(t, 1)
 	for n := range 3 {
@@ -172,7 +173,8 @@ func TestSpoolIsNotForgotten(t *testing.T) {
 	w.startDatabase(t)
 	const aDayLater = `UPDATE spool SET measured_at = measured_at - interval '1 day'`
 	w.Exec(t, aDayLater)
-	without, id := w.Start(t), string(rig.ReadFile(t, w.folder+"/id"))
+	without := w.Start(t)
+	id := string(rig.ReadFile(t, w.folder+"/id"))
 	rig.WantTexts(t, "the finding", fmt.Sprint(without.Finding(t, "spool_unwatched")), w.folder, "spool dismiss '"+id)
 	without.Expect(t, 0, "messages erase --text grace@example.org --reason ticket --yes", "still in the spool")
 	rig.Local(t, 1, "spool", "dismiss", "unknown", "--database-url", w.URL)

@@ -179,7 +179,8 @@ func TestSpoolKeepsOrderThroughAnOutage(t *testing.T) {
 	rig.Eventually(t, "all are delivered", func() bool { return books.Distinct() == len(want) })
 	mu.Lock()
 	defer mu.Unlock()
-	if got = slices.Compact(got); !slices.Equal(got, want) {
+	got = slices.Compact(got)
+	if !slices.Equal(got, want) {
 		t.Errorf("the handler got %v", got)
 	}
 	rig.Eventually(t, "the spool is empty", func() bool { return len(filesIn(t, w.folder+"/requests")) == 0 })
@@ -299,7 +300,8 @@ func TestSpoolHoldsForAnOperator(t *testing.T) {
 // stored once, although its id is random.
 func TestLateCommitIsSpooledUnderItsID(t *testing.T) {
 	t.Parallel()
-	w, folder := rig.NewWorld(t), t.TempDir()
+	w := rig.NewWorld(t)
+	folder := t.TempDir()
 	i := w.Start(t, spoolIn(folder), func(c *gateway.Config) { c.Settings.CommitTimeout = 16 * time.Second })
 	registerLikeShop(t, i, "shop", "{fresh}")
 	rig.Eventually(t, "a request is committed", func() bool {
@@ -338,7 +340,8 @@ func TestFullSpool(t *testing.T) {
 // TestBrokenSpoolShowsBeforeAnOutage: the database still takes requests, also ordered ones, and the doctor warns.
 func TestBrokenSpoolShowsBeforeAnOutage(t *testing.T) {
 	t.Parallel()
-	w, file := rig.NewWorld(t), filepath.Join(t.TempDir(), "file")
+	w := rig.NewWorld(t)
+	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -20,7 +20,9 @@ import (
 // serve runs inboxd serve with the spool, and doesn't wait until it is ready.
 func (w *spoolWorld) serve(t *testing.T, url string, args ...string) (*rig.Instance, *rig.LockedBuffer) {
 	t.Helper()
-	at, log, ended := rig.FreeAddresses(t, 2), &rig.LockedBuffer{}, make(chan int, 1)
+	at := rig.FreeAddresses(t, 2)
+	log := &rig.LockedBuffer{}
+	ended := make(chan int, 1)
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() {
 		ended <- program.Run(ctx, append([]string{
@@ -30,7 +32,8 @@ func (w *spoolWorld) serve(t *testing.T, url string, args ...string) (*rig.Insta
 	}()
 	i := &rig.Instance{Public: "http://" + at[0], Admin: "http://" + at[1], Token: w.Token}
 	i.Stop = sync.OnceValue(func() error {
-		if cancel(); <-ended != 0 || t.Failed() {
+		cancel()
+		if <-ended != 0 || t.Failed() {
 			t.Errorf("the log is:\n%s", log)
 		}
 		return nil
@@ -137,7 +140,8 @@ func TestRefusedLogin(t *testing.T) {
 // TestKeyFileWaitsForTheDatabase: a key is created only if nothing stored needs another one.
 func TestKeyFileWaitsForTheDatabase(t *testing.T) {
 	t.Parallel()
-	w, file := newSpoolWorld(t), t.TempDir()+"/keys"
+	w := newSpoolWorld(t)
+	file := t.TempDir() + "/keys"
 	moved := file + " # in the vault"
 	wantMissing := func(path string) {
 		t.Helper()

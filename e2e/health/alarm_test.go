@@ -43,7 +43,8 @@ func TestAlarm(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w, role := rig.NewWorld(t), "alarm_"+strings.ToLower(rand.Text())
+			w := rig.NewWorld(t)
+			role := "alarm_" + strings.ToLower(rand.Text())
 			exec := func(sql string) { w.Exec(t, strings.ReplaceAll(sql, "$role", role)) }
 			exec(`CREATE ROLE $role LOGIN PASSWORD 'alarm' IN ROLE ` + w.Pool.Config().ConnConfig.User + `;` + fillDisk)
 			own, err := url.Parse(w.URL)
@@ -52,9 +53,14 @@ func TestAlarm(t *testing.T) {
 			}
 			own.User = url.UserPassword(role, "alarm")
 			start := func() *rig.Instance {
-				return w.Start(t, func(c *gateway.Config) { c.DatabaseURL, c.Settings.Connections = own.String(), 2 })
+				return w.Start(t, func(c *gateway.Config) {
+					c.DatabaseURL = own.String()
+					c.Settings.Connections = 2
+				})
 			}
-			i, chat, pager := start(), alerttest.New(t, "slack"), alerttest.New(t, "pagerduty")
+			i := start()
+			chat := alerttest.New(t, "slack")
+			pager := alerttest.New(t, "pagerduty")
 			var plain, former, filtered rig.LockedBuffer
 			record := func(to *rig.LockedBuffer) string {
 				write := func(_ http.ResponseWriter, _ *http.Request, body []byte) { _, _ = to.Write(body) }
@@ -120,7 +126,9 @@ func TestAlarm(t *testing.T) {
 // TestAlarmEndsAfterARestart: the instance that has raised the alarm is gone when the database returns.
 func TestAlarmEndsAfterARestart(t *testing.T) {
 	t.Parallel()
-	w, chat, pager := rig.NewWorld(t), alerttest.New(t, "slack"), alerttest.New(t, "pagerduty")
+	w := rig.NewWorld(t)
+	chat := alerttest.New(t, "slack")
+	pager := alerttest.New(t, "pagerduty")
 	role := "alarm_" + strings.ToLower(rand.Text())
 	w.Exec(t, `CREATE ROLE `+role+` LOGIN PASSWORD 'alarm' IN ROLE `+w.Pool.Config().ConnConfig.User)
 	own, err := url.Parse(w.URL)
@@ -154,7 +162,8 @@ func TestAlarmEndsAfterARestart(t *testing.T) {
 // TestStoppedHeartbeatIsExplained also shows that an alert has the host of the handler that it is about.
 func TestStoppedHeartbeatIsExplained(t *testing.T) {
 	t.Parallel()
-	w, chat := rig.NewWorld(t), alerttest.New(t, "slack")
+	w := rig.NewWorld(t)
+	chat := alerttest.New(t, "slack")
 	app := rig.NewDownstream(t, func(w http.ResponseWriter, _ *http.Request, _ []byte) {
 		w.WriteHeader(http.StatusTeapot)
 	})

@@ -34,7 +34,8 @@ func TestAlerts(t *testing.T) {
 	w := rig.NewWorld(t)
 	var log rig.LockedBuffer
 	i := w.Start(t, func(cfg *gateway.Config) {
-		cfg.Log, cfg.Settings.AdminURL = zerolog.New(&log), "https://ops.example.com/inboxd"
+		cfg.Log = zerolog.New(&log)
+		cfg.Settings.AdminURL = "https://ops.example.com/inboxd"
 	})
 	var said strings.Builder
 	run := func(status int, line string) string {
@@ -57,7 +58,8 @@ func TestAlerts(t *testing.T) {
 	i.Post(t, "order 1")
 	for format, fake := range fakes {
 		rig.Eventually(t, format+" shows the notice", func() bool { return len(fake.Shown()) > 0 })
-		shown, want := fake.Shown()[0], []string{"https://ops.example.com/inboxd/console/parked?handler=books"}
+		shown := fake.Shown()[0]
+		want := []string{"https://ops.example.com/inboxd/console/parked?handler=books"}
 		if !slices.Equal(shown.Links, want) || shown.Mentions != nil || shown.Markup != nil ||
 			!strings.Contains(shown.Text, "‹!channel›") || !strings.Contains(shown.Text, "**bold**") {
 			t.Errorf("%s shows %+v, want the answer as text and only the link %s", format, shown, want)
@@ -124,7 +126,8 @@ func TestAlertSettings(t *testing.T) {
 	t.Parallel()
 	i := rig.NewWorld(t).Start(t)
 	fake := alerttest.New(t, "pagerduty")
-	to, key := " --to-file "+urlFile(t, fake.URL), " --to-file "+urlFile(t, alerttest.Secret)
+	to := " --to-file " + urlFile(t, fake.URL)
+	key := " --to-file " + urlFile(t, alerttest.Secret)
 	const create = "handlers create oncall --source inboxd --format "
 	i.Expect(t, 2, create+"irc"+to, "format", "slack")
 	i.Expect(t, 2, create+"slack --source *"+to, "must be only inboxd")

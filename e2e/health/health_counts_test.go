@@ -22,7 +22,8 @@ func TestSkippedMessagesAreFindings(t *testing.T) {
 	w := rig.NewWorld(t)
 	i := w.Start(t, rig.Healthy)
 	rig.RegisterShop(t, i)
-	books, shipping := rig.NewDownstream(t, nil), rig.NewDownstream(t, nil)
+	books := rig.NewDownstream(t, nil)
+	shipping := rig.NewDownstream(t, nil)
 	rig.RegisterHandler(t, i, "books", books.URL, map[string]any{"expression": "body.amount > 0"})
 	rig.RegisterHandler(t, i, "shipping", shipping.URL, nil)
 	send := func(id string) {

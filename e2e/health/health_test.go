@@ -206,7 +206,7 @@ func (p *patient) announced() (types []inbox.NoticeType) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, n := range p.notices {
-		if p.handler && n.Handler == p.name || !p.handler && n.Source == p.name {
+		if (p.handler && n.Handler == p.name) || (!p.handler && n.Source == p.name) {
 			types = append(types, n.Type)
 		}
 	}

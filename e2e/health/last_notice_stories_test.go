@@ -146,7 +146,8 @@ func eventIsTooLarge(s *shop) {
 
 // withOwnRole returns an installation whose access to the database can be taken away.
 func withOwnRole(t *testing.T) *watchedInbox {
-	w, role := rig.NewWorld(t), "unspooled_"+strings.ToLower(rand.Text())
+	w := rig.NewWorld(t)
+	role := "unspooled_" + strings.ToLower(rand.Text())
 	w.Exec(t, `CREATE ROLE `+role+` LOGIN PASSWORD 'unspooled' IN ROLE `+w.Pool.Config().ConnConfig.User)
 	own, err := url.Parse(w.URL)
 	if err != nil {

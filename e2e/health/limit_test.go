@@ -17,7 +17,8 @@ func TestLimitedHandler(t *testing.T) {
 	t.Parallel()
 	const kind = "handler_limited"
 	w := rig.NewWorld(t)
-	sender, admin := w.Start(t), w.Start(t, rig.OnlyAdmin)
+	sender := w.Start(t)
+	admin := w.Start(t, rig.OnlyAdmin)
 	var recovered atomic.Bool
 	app := rig.NewDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
 		if !recovered.Load() {

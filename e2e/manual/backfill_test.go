@@ -57,8 +57,11 @@ func TestManualDeliversBacklog(t *testing.T) {
 	}
 	t.Run("queue", func(t *testing.T) {
 		t.Parallel()
-		s, w, picking := rabbittest.Shared(t), rig.NewWorld(t), rig.NewDownstream(t, nil)
-		i, channel := w.Start(t), rig.OpenRabbit(t, s, "backlog")
+		s := rabbittest.Shared(t)
+		w := rig.NewWorld(t)
+		picking := rig.NewDownstream(t, nil)
+		i := w.Start(t)
+		channel := rig.OpenRabbit(t, s, "backlog")
 		for _, id := range []string{"1", "2", "3"} {
 			m := amqp.Publishing{MessageId: id, Type: "order.paid", Body: []byte("{}")}
 			if err := channel.PublishWithContext(t.Context(), "", "backlog", true, false, m); err != nil {
@@ -74,7 +77,9 @@ func TestManualDeliversBacklog(t *testing.T) {
 	})
 	t.Run("outbox", func(t *testing.T) {
 		t.Parallel()
-		w, stock, orders := rig.NewWorld(t), rig.NewDownstream(t, nil), rig.OpenShop(t, rig.NewWorld(t).URL)
+		w := rig.NewWorld(t)
+		stock := rig.NewDownstream(t, nil)
+		orders := rig.OpenShop(t, rig.NewWorld(t).URL)
 		i := w.Start(t)
 		for order := range 3 {
 			if _, err := orders.Change(t.Context(), order, func() {}, true); err != nil {

@@ -188,7 +188,8 @@ func TestDevPrintsNextSteps(t *testing.T) {
 // The demonstration's forged event is no trouble, neither at once nor after its counts have been reported.
 func TestDevStartsHealthy(t *testing.T) {
 	t.Parallel()
-	w, d := rig.NewWorld(t), rig.NewDeveloper(t).With("INBOXD_DATABASE_URL=")
+	w := rig.NewWorld(t)
+	d := rig.NewDeveloper(t).With("INBOXD_DATABASE_URL=")
 	d.Dir = t.TempDir()
 	_, lines := devProcess(t, d.Dir, "--database-url", w.URL)
 	for lines.Scan() && !strings.HasPrefix(lines.Text(), "Press Ctrl-C") {
@@ -226,7 +227,8 @@ func TestDevHidesThePassword(t *testing.T) {
 // it exits.
 func TestDevLeavesOthersAlone(t *testing.T) {
 	t.Parallel()
-	w, dir := rig.NewWorld(t), t.TempDir()
+	w := rig.NewWorld(t)
+	dir := t.TempDir()
 	dev := func(want int, args ...string) string {
 		t.Helper()
 		var out bytes.Buffer

@@ -183,7 +183,8 @@ func readRender(t *testing.T, a account) (machines []machineSpec) {
 		}
 	}
 	readYAML(t, filepath.Join(a.clone, "render.yaml"), &file)
-	database, given := file.Databases[0], map[string]map[string]string{}
+	database := file.Databases[0]
+	given := map[string]map[string]string{}
 	for _, s := range file.Services {
 		if s.Type != "web" || s.Runtime != "docker" || s.Plan == "free" || s.Region != database.Region {
 			t.Errorf("%s must be a Docker web service that doesn't sleep, in the database's region", s.Name)

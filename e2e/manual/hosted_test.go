@@ -104,7 +104,8 @@ func (h *hosting) createBucket(t *testing.T) string {
 	if err := store.CreateBucket("inboxd-spool"); err != nil {
 		t.Fatal(err)
 	}
-	s3, host := gofakes3.New(store, gofakes3.WithHostBucket(h.byHost)).Server(), "storage.example"
+	s3 := gofakes3.New(store, gofakes3.WithHostBucket(h.byHost)).Server()
+	host := "storage.example"
 	if h.byHost {
 		host = "inboxd-spool." + host
 	}
@@ -141,7 +142,8 @@ func (h *hosting) deploy(t *testing.T, specs []machineSpec) {
 		}
 		m := &machine{machineSpec: spec, addresses: map[string]string{}}
 		for _, route := range spec.routes {
-			if m.addresses[route.port] = unused[route.admin]; unused[route.admin] == "" {
+			m.addresses[route.port] = unused[route.admin]
+			if unused[route.admin] == "" {
 				m.addresses[route.port] = rig.FreeAddresses(t, 1)[0]
 			}
 			delete(unused, route.admin)
@@ -194,7 +196,8 @@ func (h *hosting) send(t *testing.T, id string) (spooled bool) {
 	t.Helper()
 	rig.Eventually(t, id+" is accepted", func() bool {
 		var status int
-		if status, spooled = h.post(t, id, providerAddress, ""); status == http.StatusForbidden {
+		status, spooled = h.post(t, id, providerAddress, "")
+		if status == http.StatusForbidden {
 			t.Fatalf("inboxd doesn't find the provider's address in %v", h.forward(providerAddress, ""))
 		}
 		return status == http.StatusOK
@@ -268,7 +271,8 @@ func (h *hosting) stopDuringDelivery(t *testing.T) {
 	}
 	release()
 	for _, m := range h.machines {
-		if <-m.exited; !m.cmd.ProcessState.Success() {
+		<-m.exited
+		if !m.cmd.ProcessState.Success() {
 			t.Errorf("%q has ended with %s", m.command, m.cmd.ProcessState)
 		}
 	}
@@ -314,9 +318,11 @@ func (m *machine) start(t *testing.T, proxy string) {
 		})
 		return privateRange.ReplaceAllString(text, "$0,127.0.0.1") // the test is the last proxy
 	}
-	disk, log := t.TempDir(), &rig.LockedBuffer{}
+	disk := t.TempDir()
+	log := &rig.LockedBuffer{}
 	cmd := exec.Command("env")
-	cmd.Dir, cmd.Stderr = disk, log
+	cmd.Dir = disk
+	cmd.Stderr = log
 	cmd.Env = rig.InboxdInPath(t, "HOME="+disk, "PORT=", "INBOXD_DATABASE_URL=", "http_proxy="+proxy,
 		"HTTP_PROXY="+proxy, "https_proxy="+proxy, "HTTPS_PROXY="+proxy, "no_proxy=", "NO_PROXY=")
 	for _, word := range m.command {
@@ -342,7 +348,8 @@ func (m *machine) start(t *testing.T, proxy string) {
 		_ = cmd.Wait()
 		close(exited)
 	}()
-	m.cmd, m.exited = cmd, exited
+	m.cmd = cmd
+	m.exited = exited
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill()
 		<-exited

@@ -54,7 +54,8 @@ func blocksOf(text string) (blocks []block) {
 			continue
 		}
 		b := block{line: strings.Count(text[:at[4]], "\n") + 1, section: section, commands: text[at[4]:at[5]]}
-		if b.shows = at[8] >= 0; b.shows {
+		b.shows = at[8] >= 0
+		if b.shows {
 			b.output = text[at[8]:at[9]]
 		}
 		blocks = append(blocks, b)

@@ -107,7 +107,8 @@ func (r *reader) install(t *testing.T, examples bool) {
 func (r *reader) awaitServer(t *testing.T) {
 	t.Helper()
 	i := &rig.Instance{}
-	i.Public, i.Admin = "http://"+r.public, "http://"+r.admin
+	i.Public = "http://" + r.public
+	i.Admin = "http://" + r.admin
 	rig.Eventually(t, "the server is ready", func() bool { return i.Probe("/readyz") == http.StatusOK })
 }
 
@@ -137,10 +138,10 @@ func (r *reader) follow(t *testing.T, page string, b block) {
 		}
 		poll = func() bool { printed = output(); return true }
 	}
-	for began := time.Now(); !poll() || b.shows && !sameOutput(b.output, printed); time.Sleep(time.Since(began) / 4) {
+	for began := time.Now(); !poll() || (b.shows && !sameOutput(b.output, printed)); time.Sleep(time.Since(began) / 4) {
 		// An empty text block asks for the output. Background work gets a moment to appear in it.
 		if asks := b.shows && b.output == ""; !waits || time.Since(began) > *patience ||
-			asks && time.Since(began) > 3*time.Second {
+			(asks && time.Since(began) > 3*time.Second) {
 			t.Errorf("%s:%d doesn't succeed as the page shows:\n%s\nprints\n%s", page, b.line, b.commands, printed)
 			return
 		}

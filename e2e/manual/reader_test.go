@@ -62,7 +62,8 @@ func newReader(t *testing.T) *reader {
 
 	proxy := r.network(t, app.Listener.Addr().String()).URL
 	sh := exec.Command("sh")
-	sh.Dir, sh.SysProcAttr = r.dir, &syscall.SysProcAttr{Setpgid: true}
+	sh.Dir = r.dir
+	sh.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	sh.Env = rig.InboxdInPath(t, "INBOXD_LISTEN="+r.public, "INBOXD_ADMIN_LISTEN="+r.admin, "INBOXD_DATABASE_URL=",
 		"INBOXD_EGRESS_PROXY="+proxy, rig.ThroughProxy+"="+proxy, "http_proxy="+proxy, "https_proxy="+proxy,
 		"no_proxy=", "NO_PROXY=", "HOME="+r.home, "TMPDIR="+t.TempDir(), "XDG_CONFIG_HOME=", "XDG_STATE_HOME=",

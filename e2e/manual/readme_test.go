@@ -55,12 +55,14 @@ func TestManualBlocksAllRun(t *testing.T) {
 			t.Errorf("besides its sh blocks, %s has %q, and the tests run %q", page, others, want)
 		}
 		for _, b := range blocksOf(text) {
-			if blocks++; b.shows {
+			blocks++
+			if b.shows {
 				shown++
 			}
 		}
 	}
-	if t.Logf("%d of %d blocks show their output", shown, blocks); shown*2 < blocks {
+	t.Logf("%d of %d blocks show their output", shown, blocks)
+	if shown*2 < blocks {
 		t.Error("at least half of the blocks should show their output")
 	}
 	// The suite can't run itself. CI runs the same command.
@@ -101,7 +103,9 @@ func TestReadmeDev(t *testing.T) {
 	d.With("REPOSITORY="+repository).Expect(t, 0, `go mod init clone && go work init . "$REPOSITORY"`)
 
 	shell := exec.CommandContext(t.Context(), "sh", "-c", "exec "+readmeDev)
-	shell.Dir, shell.Env, shell.SysProcAttr = d.Dir, d.Env, &syscall.SysProcAttr{Setpgid: true}
+	shell.Dir = d.Dir
+	shell.Env = d.Env
+	shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	out, err := shell.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

@@ -47,7 +47,8 @@ var operateScenes = scenes{
 	"guides/replay-after-a-bug#replay-them": func(t *testing.T, r *reader) {
 		r.serve(func(w http.ResponseWriter, req *http.Request) {
 			_, _ = io.Copy(io.Discard, req.Body)
-			id, replay := req.Header.Get("webhook-id"), req.Header.Get("inbox-replay")
+			id := req.Header.Get("webhook-id")
+			replay := req.Header.Get("inbox-replay")
 			if !slices.Contains([]string{"msg_1", "msg_2", "msg_3"}, id) || replay != "1" {
 				t.Errorf("a replay has webhook-id %q and inbox-replay %q, want the first id and 1", id, replay)
 			}

@@ -44,7 +44,8 @@ func streamWithTwoOrders(t *testing.T, r *reader) {
 // queuesInSQS lets ElasticMQ stand for AWS. Its queue events has one of Stripe's events.
 func queuesInSQS(t *testing.T, r *reader) {
 	s := sqstest.ElasticMQ(t)
-	front, events := s.Front(t), s.NewQueue(t, "events")
+	front := s.Front(t)
+	events := s.NewQueue(t, "events")
 	r.servers.Store(strings.TrimPrefix(front.Endpoint, "http://"), true)
 	r.replace("sqs://eu-central-1/123456789012/orders.fifo", sqstest.URL(front.Endpoint, s.NewQueue(t, "orders.fifo")))
 	r.replace("sqs://eu-central-1/123456789012/events", sqstest.URL(front.Endpoint, events))

@@ -134,7 +134,8 @@ func restartUnderLoad(t *testing.T, r *reader) {
 					t.Error(err)
 					return
 				}
-				if _ = answer.Body.Close(); answer.StatusCode != http.StatusOK {
+				_ = answer.Body.Close()
+				if answer.StatusCode != http.StatusOK {
 					t.Errorf("a request got %s during the restart", answer.Status)
 					return
 				}

@@ -36,15 +36,20 @@ func emptied(t *testing.T, w *rig.World) *rig.World {
 // background runs a command until the test ends or kill is called, and returns its output.
 func background(t *testing.T, d rig.Developer, line string) (output *rig.LockedBuffer, kill func()) {
 	t.Helper()
-	cmd, output := exec.Command("sh", "-c", "exec "+line), &rig.LockedBuffer{}
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = d.Dir, d.Env, output, output
+	cmd := exec.Command("sh", "-c", "exec "+line)
+	output = &rig.LockedBuffer{}
+	cmd.Dir = d.Dir
+	cmd.Env = d.Env
+	cmd.Stdout = output
+	cmd.Stderr = output
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
 	kill = func() { _ = cmd.Process.Kill(); _ = cmd.Wait() }
 	t.Cleanup(func() {
 		kill()
-		if rig.WantNoRepair(t, output.String()); t.Failed() {
+		rig.WantNoRepair(t, output.String())
+		if t.Failed() {
 			t.Logf("%s:\n%s", line, rig.LastLines(output.String(), 30))
 		}
 	})
@@ -58,7 +63,8 @@ func serveAsPrinted(t *testing.T, d rig.Developer, printed string) (i *rig.Insta
 	log, _ = background(t, d.With("INBOXD_LISTEN=", "INBOXD_ADMIN_LISTEN="), line)
 	urls := strings.Fields(d.Expect(t, 0, "echo $PUBLIC http://$INBOXD_ADMIN_LISTEN"))
 	i = &rig.Instance{}
-	i.Public, i.Admin = urls[0], urls[1]
+	i.Public = urls[0]
+	i.Admin = urls[1]
 	rig.Eventually(t, "the server is ready", func() bool { return i.Probe("/readyz") == http.StatusOK })
 	return i, log
 }
@@ -117,7 +123,8 @@ func TestSetupMakesNoSecondKey(t *testing.T) {
 	t.Parallel()
 	const setup, refusal = `$SETUP --database-url "$DB"`, "already has an encryption key"
 	w := rig.NewWorld(t)
-	first, second := newMachine(t, w), newMachine(t, w)
+	first := newMachine(t, w)
+	second := newMachine(t, w)
 	first.Expect(t, 0, setup)
 	second.Expect(t, 1, setup, refusal)
 	second.Expect(t, 0, "ls state", "!secret-keys", "!env")
@@ -191,7 +198,8 @@ func TestAdviceNamesTheFileOfSetup(t *testing.T) {
 
 func TestSetupAsks(t *testing.T) {
 	t.Setenv("INBOXD_CONFIG_DIR", t.TempDir())
-	w, file := rig.NewWorld(t), t.TempDir()+"/env"
+	w := rig.NewWorld(t)
+	file := t.TempDir() + "/env"
 	url, _ := recorder(t)
 	answers := strings.Join([]string{w.URL, url + "/public", "", url + "/alerts", url + "/beat", ""}, "\n")
 	if status, out := rig.RunInTerminal(t, answers, "setup", "--env-file", file); status != 0 {
@@ -229,7 +237,8 @@ func TestEnvFile(t *testing.T) {
 
 func TestSetupForStaging(t *testing.T) {
 	t.Parallel()
-	production, staging := emptied(t, rig.NewWorld(t)), emptied(t, rig.NewWorld(t))
+	production := emptied(t, rig.NewWorld(t))
+	staging := emptied(t, rig.NewWorld(t))
 	d := newMachine(t, production).With("STAGING=" + staging.URL)
 	serveAsPrinted(t, d, d.Expect(t, 0, `$SETUP --database-url "$DB"`, "Console   http://127.0.0.1:", "!Copy"))
 	rig.Eventually(t, "production owns its spool", func() bool {
@@ -263,7 +272,8 @@ func TestSetupChecksFirst(t *testing.T) {
 		}
 	}
 
-	w, role := rig.NewWorld(t), "few_"+strings.ToLower(rand.Text())
+	w := rig.NewWorld(t)
+	role := "few_" + strings.ToLower(rand.Text())
 	w.Exec(t, `CREATE ROLE `+role+` LOGIN PASSWORD 'few' CONNECTION LIMIT 20; GRANT `+
 		w.Pool.Config().ConnConfig.User+` TO `+role)
 	setup := `$SETUP --database-url "$(echo "$DB" | sed 's|//[^@]*@|//` + role + `:few@|')"`

@@ -105,7 +105,8 @@ func sendOnce(t *testing.T, url, event string, age time.Duration, want int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _ = response.Body.Close(); response.StatusCode != want {
+	_ = response.Body.Close()
+	if response.StatusCode != want {
 		t.Fatalf("%s answers %d, want %d, to %s", url, response.StatusCode, want, event)
 	}
 }
@@ -118,7 +119,8 @@ func TestThreeCommands(t *testing.T) {
 	if *fullOutage {
 		customers, skew, alert = 40, 0, "The database was unavailable from"
 	}
-	app, direct := newSyncApp(t), newSyncApp(t)
+	app := newSyncApp(t)
+	direct := newSyncApp(t)
 	cluster := pgtest.Cluster(t, nil)
 	w := emptied(t, rig.WorldAt(t, cluster.URL("")))
 	monitor, monitored := recorder(t)

@@ -87,7 +87,8 @@ var word = regexp.MustCompile(`[\w.]+`)
 // markSkips sets skipsColumn. In a condition, only the columns of other tables have a prefix. A plan that isn't kept
 // may skip a column while the table is small.
 func (s *step) markSkips(indexes map[string][]string, kept bool) {
-	used, omitted := word.FindAllString(s.Condition, -1), false
+	used := word.FindAllString(s.Condition, -1)
+	omitted := false
 	for _, column := range indexes[s.Index] {
 		if !slices.Contains(used, column) {
 			omitted = omitted || column != "source_id" || s.Searches == 0 // PostgreSQL 18 jumps from source to source

@@ -57,7 +57,8 @@ func (g *sharedGroup) awaitStored(t *testing.T, lower, higher int) {
 	t.Helper()
 	const count = `SELECT count(*) FROM inbox_message WHERE source_id = (SELECT id FROM source WHERE name = $1)`
 	rig.Eventually(t, fmt.Sprintf("the sources have %d and %d messages", lower, higher), func() bool {
-		erp, crm := g.world.Count(t, count, "erp"), g.world.Count(t, count, "crm")
+		erp := g.world.Count(t, count, "erp")
+		crm := g.world.Count(t, count, "crm")
 		return min(erp, crm) == lower && max(erp, crm) == higher
 	})
 }
@@ -92,7 +93,8 @@ func TestApacheGroupSplitsTopic(t *testing.T) {
 func TestApacheGroupStarvesLogin(t *testing.T) {
 	t.Parallel()
 	g := newSharedGroup(t)
-	orders, refunds := g.newTopic(t), g.newTopic(t)
+	orders := g.newTopic(t)
+	refunds := g.newTopic(t)
 	storeUnchecked(t, g.instance, g.source("erp", orders, g.name))
 	storeUnchecked(t, g.instance, g.source("crm", refunds, g.name))
 	g.broker.AwaitAssignment(t, g.name, 0, 2)

@@ -135,7 +135,8 @@ func TestSharedGroupFinding(t *testing.T) {
 		{"sources create crm2 --provider queue --queue " + unread + "orders", 5, "needs a token for all"},
 	} {
 		out, beside := team.Say(t, tt.status, strings.Fields(tt.line)...)
-		if out += beside; !strings.Contains(out, tt.says) || strings.Contains(out, "payroll") {
+		out += beside
+		if !strings.Contains(out, tt.says) || strings.Contains(out, "payroll") {
 			t.Errorf("inboxd %s must show a team %q, and no other team's source:\n%s", tt.line, tt.says, out)
 		}
 	}

@@ -16,7 +16,8 @@ import (
 // TestOutboxRowLevelSecurity: operators see why events wait. The rows that a policy allows are still relayed.
 func TestOutboxRowLevelSecurity(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	run := func(statement string) {
 		t.Helper()
 		storetest.Exec(t, shop.Pool, statement)
@@ -52,7 +53,8 @@ CREATE POLICY relay ON outbox_relay TO ` + role + ` USING (true)`)
 // TestOutboxBehindPooler: the relay works through PgBouncer in transaction mode, and leaves no setting to the service.
 func TestOutboxBehindPooler(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	pooled := rig.StartPooler(t, shop.URL)
 	i := w.Start(t)
 	rig.RegisterOutbox(t, i, "orders", pooled)

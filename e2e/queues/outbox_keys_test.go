@@ -12,8 +12,10 @@ import (
 
 func TestOutboxBusinessKeyIsUsedAgain(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
-	i, app := w.Start(t), rig.NewDownstream(t, nil)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
+	i := w.Start(t)
+	app := rig.NewDownstream(t, nil)
 	rig.RegisterOutbox(t, i, "orders", shop.URL)
 	i.Expect(t, 0, `sources change orders --settings {"keep":"0s"}`)
 	i.Expect(t, 0, "handlers create stock --source orders --to "+app.URL)
@@ -35,7 +37,8 @@ INSERT INTO outbox_task (message_id, message_type, biz_key, body) VALUES (md5($1
 
 func TestOutboxEventsPassAParkedOne(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	i := w.Start(t)
 	rig.RegisterOutbox(t, i, "orders", shop.URL)
 	storetest.Exec(t, shop.Pool, `

@@ -147,7 +147,8 @@ func (s mysqlShop) check(t *testing.T, w *rig.World) {
 // Two instances relay while orders change. Each is killed in turn, and so are the connections of the other.
 func TestMySQLRelayKilledUnderLoad(t *testing.T) {
 	inMySQL(t, func(t *testing.T, shop mysqlShop) {
-		w, addresses := rig.NewWorld(t), rig.FreeAddresses(t, 4)
+		w := rig.NewWorld(t)
+		addresses := rig.FreeAddresses(t, 4)
 		processes := []*rig.Process{
 			w.StartProcess(t, addresses[0], addresses[1]), w.StartProcess(t, addresses[2], addresses[3]),
 		}
@@ -176,7 +177,8 @@ func TestMySQLRelayKilledUnderLoad(t *testing.T) {
 // The relay is killed after the event is in the inbox, and before its task is finished.
 func TestMySQLRelayKilledBeforeSuccess(t *testing.T) {
 	inMySQL(t, func(t *testing.T, shop mysqlShop) {
-		w, addresses := rig.NewWorld(t), rig.FreeAddresses(t, 2)
+		w := rig.NewWorld(t)
+		addresses := rig.FreeAddresses(t, 2)
 		p := w.StartProcess(t, addresses[0], addresses[1])
 		rig.RegisterOutbox(t, &p.Instance, "orders", shop.relay)
 		// This lock blocks finishing a task, but not claiming one.

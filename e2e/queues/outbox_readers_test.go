@@ -41,7 +41,8 @@ func stopInstance(t *testing.T, i *rig.Instance) {
 
 func TestOnlyTheOldestSourceReadsAnOutbox(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	i := w.Start(t)
 	rig.RegisterOutbox(t, i, "first", shop.URL)
 	publish(t, shop, 2)

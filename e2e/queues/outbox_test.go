@@ -48,7 +48,8 @@ SELECT convert_from(body, 'UTF8') FROM inbox_message WHERE message_type = 'order
 		if _, err := fmt.Sscanf(body, "%d/%d", &order, &version); err != nil {
 			return err
 		}
-		if got[order]++; got[order] != version {
+		got[order]++
+		if got[order] != version {
 			t.Errorf("order %d: version %d is event %d", order, version, got[order])
 		}
 		return nil
@@ -67,7 +68,8 @@ SELECT convert_from(body, 'UTF8') FROM inbox_message WHERE message_type = 'order
 // and fails now and then, gets each order's events one after the other.
 func TestOutbox(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	one := w.Start(t)
 	w.Start(t)
 	rig.RegisterOutbox(t, one, "orders", shop.URL)
@@ -98,7 +100,8 @@ func TestOutbox(t *testing.T) {
 	for range 16 {
 		writers.Go(func() {
 			for range 40 {
-				order, commit := rand.IntN(8), rand.IntN(5) > 0
+				order := rand.IntN(8)
+				commit := rand.IntN(5) > 0
 				if _, err := shop.Change(t.Context(), order, func() { time.Sleep(rand.N(2 * time.Millisecond)) },
 					commit); err != nil {
 					t.Error(err)
@@ -145,7 +148,8 @@ func killInTurn(t *testing.T, w *rig.World, processes []*rig.Process, addresses 
 
 func TestRelayKilledUnderLoad(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	addresses := rig.FreeAddresses(t, 4)
 	processes := []*rig.Process{
 		w.StartProcess(t, addresses[0], addresses[1]), w.StartProcess(t, addresses[2], addresses[3]),
@@ -173,7 +177,8 @@ func TestRelayKilledUnderLoad(t *testing.T) {
 // The relay is killed after the event is in the inbox, and before its task is finished.
 func TestRelayKilledBeforeSuccess(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	addresses := rig.FreeAddresses(t, 2)
 	p := w.StartProcess(t, addresses[0], addresses[1])
 	rig.RegisterOutbox(t, &p.Instance, "orders", shop.URL)
@@ -222,7 +227,9 @@ SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 
 func TestOutboxDown(t *testing.T) {
 	t.Parallel()
 	cluster := pgtest.Cluster(t, nil)
-	w, shop, other := rig.NewWorld(t), rig.OpenShop(t, cluster.URL("")), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, cluster.URL(""))
+	other := rig.OpenShop(t, pgtest.New(t).URL)
 	i := w.Start(t)
 	rig.RegisterOutbox(t, i, "orders", shop.URL)
 	rig.RegisterOutbox(t, i, "others", other.URL)
@@ -310,7 +317,9 @@ func TestOutboxDown(t *testing.T) {
 // A source is disabled, enabled, led to another database, and deleted, while its relay runs.
 func TestOutboxSourceChanges(t *testing.T) {
 	t.Parallel()
-	w, shop, next := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
+	next := rig.OpenShop(t, pgtest.New(t).URL)
 	i := w.Start(t)
 	rig.RegisterOutbox(t, i, "orders", shop.URL)
 	write := func(s *rig.ShopDatabase, order int) {
@@ -355,7 +364,8 @@ func TestOutboxSourceChanges(t *testing.T) {
 // An event that the inbox refuses is parked, and the others of its batch are not. Operators find it, and end it.
 func TestRefusedEvent(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	err := pgx.BeginFunc(t.Context(), shop, func(tx pgx.Tx) error {
 		for _, kind := range []string{"t", strings.Repeat("t", inbox.MaxKey+1), "t"} {
 			if err := outbox.Write(t.Context(), tx, outbox.Event{Type: kind, OrderingKey: "a"}); err != nil {

@@ -31,7 +31,8 @@ func otherConsumer(t *testing.T, s *rabbittest.Server, queue string) *amqp.Chann
 // messages.
 func sharedQueue(t *testing.T, s *rabbittest.Server, name, kind, parameter string) (create []string, publish func()) {
 	t.Helper()
-	channel, sent := rig.OpenRabbit(t, s), 0
+	channel := rig.OpenRabbit(t, s)
+	sent := 0
 	if _, err := channel.QueueDeclare(name, true, false, false, false, amqp.Table{"x-queue-type": kind}); err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +74,9 @@ func TestSharedQuorumQueue(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			s, w, name := tt.server(t), rig.NewWorld(t), strings.ReplaceAll(tt.name, " ", "-")
+			s := tt.server(t)
+			w := rig.NewWorld(t)
+			name := strings.ReplaceAll(tt.name, " ", "-")
 			create, publish := sharedQueue(t, s, name, "quorum", "")
 			start := func() *rig.Process {
 				addresses := rig.FreeAddresses(t, 2)
@@ -110,7 +113,9 @@ func TestExclusiveQueue(t *testing.T) {
 	for kind, parameter := range map[string]string{"classic": "", "quorum": "&exclusive=true"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			s, w, name := rabbittest.Shared(t), rig.NewWorld(t), "exclusive-"+kind
+			s := rabbittest.Shared(t)
+			w := rig.NewWorld(t)
+			name := "exclusive-" + kind
 			create, publish := sharedQueue(t, s, name, kind, parameter)
 			other := otherConsumer(t, s, name)
 			publish()

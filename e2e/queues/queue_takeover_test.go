@@ -42,7 +42,8 @@ func takeovers(t *testing.T, b *rig.Broker) {
 	}
 	reading.Command(t, 0, create...)
 
-	f, sent := &flood{writer: b.Writer(t, b.ToIn), unreadable: -1, tooLarge: -1, unrouted: -1}, 0
+	f := &flood{writer: b.Writer(t, b.ToIn), unreadable: -1, tooLarge: -1, unrouted: -1}
+	sent := 0
 	send := func() {
 		f.send(t.Context(), sent, sent+round)
 		sent += round
@@ -61,7 +62,8 @@ func takeovers(t *testing.T, b *rig.Broker) {
 		})
 		send()
 		stored(sent)
-		if reading.Signal(signal); signal != syscall.SIGSTOP {
+		reading.Signal(signal)
+		if signal != syscall.SIGSTOP {
 			<-reading.Exited
 		}
 		began := time.Now()

@@ -23,7 +23,8 @@ func TestSQSSettings(t *testing.T) {
 	const endpoint, right = "http://127.0.0.1:1", "sqs://eu-west-1/123456789012/orders"
 	w := rig.NewWorld(t)
 	i := w.Start(t, rig.OnlyAdmin, func(c *gateway.Config) { c.Settings.SQSRoleEndpoints = []string{endpoint} })
-	standard, fifo := sqstest.URL(endpoint, "orders"), sqstest.URL(endpoint, "orders.fifo")
+	standard := sqstest.URL(endpoint, "orders")
+	fifo := sqstest.URL(endpoint, "orders.fifo")
 	file := filepath.Join(t.TempDir(), "inboxd.yaml")
 	if err := os.WriteFile(file, []byte("sources: [{name: d, provider: queue, queue: '"+fifo+"'}]"), 0o600); err != nil {
 		t.Fatal(err)
@@ -69,8 +70,11 @@ func TestSQSFaultsAreNamed(t *testing.T) {
 		t.Run(code, func(t *testing.T) {
 			t.Parallel()
 			w := rig.NewWorld(t)
-			i, in, out := w.Start(t), s.NewQueue(t, "in"), s.NewQueue(t, "out")
-			reading, writing := s.Front(t), s.Front(t)
+			i := w.Start(t)
+			in := s.NewQueue(t, "in")
+			out := s.NewQueue(t, "out")
+			reading := s.Front(t)
+			writing := s.Front(t)
 			reading.Refuse("", http.StatusBadRequest, code)
 			writing.Refuse("", http.StatusBadRequest, code)
 			i.Call(t, http.MethodPost, "/sources", map[string]any{
@@ -101,8 +105,11 @@ func TestSQSFaultsAreNamed(t *testing.T) {
 // TestSQSRefusalByKMS: SQS needs the key only for a poll that finds a message, so the later polls succeed.
 func TestSQSRefusalByKMS(t *testing.T) {
 	t.Parallel()
-	s, w := sqstest.ElasticMQ(t), rig.NewWorld(t)
-	i, front, name := w.Start(t), s.Front(t), s.NewQueue(t, "in")
+	s := sqstest.ElasticMQ(t)
+	w := rig.NewWorld(t)
+	i := w.Start(t)
+	front := s.Front(t)
+	name := s.NewQueue(t, "in")
 	var refuses atomic.Bool
 	front.Set(func(w http.ResponseWriter, c sqstest.Call) bool {
 		if c.Action != "ReceiveMessage" || !refuses.Swap(false) {
@@ -152,7 +159,9 @@ func TestSQSRefusalByKMS(t *testing.T) {
 // EventBridge, the last one is a replay in a new envelope.
 func TestSQSEnvelopes(t *testing.T) {
 	t.Parallel()
-	s, w, page := sqstest.ElasticMQ(t), rig.NewWorld(t), string(rig.ReadFile(t, "../../docs/sqs.md"))
+	s := sqstest.ElasticMQ(t)
+	w := rig.NewWorld(t)
+	page := string(rig.ReadFile(t, "../../docs/sqs.md"))
 	i := w.Start(t)
 	for sender, body := range map[string]string{
 		"SNS": `{"MessageId": "e1", "Message": "{}", "MessageAttributes": {"type": {"Type": "String", "Value": "paid"}}}`,

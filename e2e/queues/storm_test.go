@@ -85,8 +85,11 @@ func newApacheKafka(t *testing.T) *rig.Broker {
 // newSQS has two FIFO queues in ElasticMQ. That keeps them in memory, so only its connections are killed.
 func newSQS(t *testing.T) *rig.Broker {
 	s := sqstest.ElasticMQ(t)
-	front, dead, out := s.Front(t), s.NewQueue(t, "dead.fifo"), s.NewQueue(t, "out.fifo")
-	in, at := s.NewQueue(t, "in.fifo", sqstest.DeadLetters(dead, deliveryLimit+1)), "?endpoint="+front.Endpoint
+	front := s.Front(t)
+	dead := s.NewQueue(t, "dead.fifo")
+	out := s.NewQueue(t, "out.fifo")
+	in := s.NewQueue(t, "in.fifo", sqstest.DeadLetters(dead, deliveryLimit+1))
+	at := "?endpoint=" + front.Endpoint
 	return &rig.Broker{
 		Driver: sqs.Driver{}, Address: "sqs://" + sqstest.Region + "/" + sqstest.Account, InPath: true,
 		Credentials: sqstest.Keys(), ToIn: in + at, FromIn: in + at, ToOut: out + at,
@@ -133,11 +136,13 @@ func (f *flood) message(n int) *queue.Outgoing {
 	}
 	switch n {
 	case f.unreadable:
-		m.Key, m.Header = "unreadable", nil
+		m.Key = "unreadable"
+		m.Header = nil
 	case f.tooLarge:
 		m.Key, m.Body = "too large", []byte(`"`+strings.Repeat("x", 2*rig.OutLimit)+`"`)
 	case f.unrouted:
-		m.Key, m.Type = "unrouted", "nowhere"
+		m.Key = "unrouted"
+		m.Type = "nowhere"
 	}
 	if f.sqs && (n == f.tooLarge || n == f.unrouted) {
 		m.Body = []byte(strings.Repeat("x", 1<<20-200)) // it fits only without inboxd's attributes
@@ -305,7 +310,8 @@ WHERE m.message_id = $1 AND a.class = $2`, strconv.Itoa(n), class) == 1
 // compare reports messages that are missing or out of order for their key, and returns the number of repeats.
 func (f *flood) compare(t *testing.T, place string, found []string, total int, without ...int) (again int) {
 	t.Helper()
-	seen, last := make([]bool, total), map[string]int{}
+	seen := make([]bool, total)
+	last := map[string]int{}
 	var disorder []string
 	for _, text := range found {
 		n, err := strconv.Atoi(text)

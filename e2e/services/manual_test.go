@@ -93,7 +93,8 @@ var marker = regexp.MustCompile(`(?m)^([ \t]*)(?://|#) MANUAL$`)
 func program(t *testing.T, name string, code ...string) string {
 	t.Helper()
 	text := marker.ReplaceAllStringFunc(read(t, "testdata/"+name), func(line string) string {
-		indent, next := marker.FindStringSubmatch(line)[1], code[0]
+		indent := marker.FindStringSubmatch(line)[1]
+		next := code[0]
 		code = code[1:]
 		return indent + strings.ReplaceAll(next, "\n", "\n"+indent)
 	})

@@ -54,7 +54,8 @@ func TestDelayInMySQL(t *testing.T) {
 // With the manual's setting and seed, a database that Active Record builds from its dump has a working outbox.
 func TestRails(t *testing.T) {
 	t.Parallel()
-	original, loaded := newDatabase(t, postgres), newDatabase(t, postgres)
+	original := newDatabase(t, postgres)
+	loaded := newDatabase(t, postgres)
 	original.create(t, "outbox")
 	original.create(t, "receiver")
 	script := program(t, "rails.rb", block(t, outboxPage, "ruby"), block(t, outboxPage, "ruby seeds"))

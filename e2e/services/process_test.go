@@ -46,7 +46,10 @@ func start(t *testing.T, shell rig.Developer, script string) *process {
 	// Ctrl-C doesn't reach another process group, so the group ends itself when the test's end of a pipe closes.
 	const watchdog = "exec 3<&0 </dev/null\n(read -r _ <&3 || kill 0) >/dev/null 2>&1 &\n"
 	cmd := exec.Command("sh", "-ec", watchdog+script)
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = shell.Dir, shell.Env, &p.log, &p.log
+	cmd.Dir = shell.Dir
+	cmd.Env = shell.Env
+	cmd.Stdout = &p.log
+	cmd.Stderr = &p.log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	_, err := cmd.StdinPipe()
 	must(t, err)

@@ -31,7 +31,9 @@ func receiverCode(t *testing.T, d driver) string {
 
 func serveReceiver(t *testing.T, d driver, shell rig.Developer, prefix string) endpoint {
 	t.Helper()
-	address, secret, command := rig.FreeAddresses(t, 1)[0], newSecret(), d.command
+	address := rig.FreeAddresses(t, 1)[0]
+	secret := newSecret()
+	command := d.command
 	if d.language == "php" {
 		command = "PHP_CLI_SERVER_WORKERS=2 php -S " + address
 	}
@@ -52,7 +54,8 @@ func TestReceivers(t *testing.T) {
 		}
 		db.exec(t, `CREATE TABLE stock (taken int, note `+text+`)`)
 		db.exec(t, `INSERT INTO stock VALUES (0, '')`)
-		stock, mail := serveReceiver(t, d, shell, "stock:"), serveReceiver(t, d, shell, "mail:")
+		stock := serveReceiver(t, d, shell, "stock:")
+		mail := serveReceiver(t, d, shell, "mail:")
 
 		check := func(name string, wantWork int, send func(*testing.T, delivery)) bool {
 			return t.Run(name, func(t *testing.T) {

@@ -97,7 +97,8 @@ func (s *service) run(t *testing.T, commands string, texts ...string) string {
 // startInboxd follows the README that the examples share, and then subscribes to the service's events.
 func (s *service) startInboxd(t *testing.T) {
 	t.Helper()
-	readme, addresses := blocks(t, examplesDir+"README.md", "sh", 3), rig.FreeAddresses(t, 2)
+	readme := blocks(t, examplesDir+"README.md", "sh", 3)
+	addresses := rig.FreeAddresses(t, 2)
 	dev := start(t, s.shell.With("INBOXD_LISTEN="+addresses[0], "INBOXD_ADMIN_LISTEN="+addresses[1]), readme[0])
 	dev.await(t, "inboxd is ready", func() bool { return strings.Contains(dev.log.String(), "Open the console") })
 	s.shell.Expect(t, 0, readme[1])
@@ -167,7 +168,8 @@ func (s *service) wantPaid(t *testing.T, receipts int, orders ...order) {
 	for _, o := range orders {
 		s.db.want(t, fmt.Sprint(`SELECT concat_ws(' ', status, receipts, note) FROM orders WHERE id = `, o.id),
 			fmt.Sprintf("PAID %d %s", receipts, o.note))
-		paid, requested := counts[event{"order.paid", o.id, o.note}], counts[event{"receipt.requested", o.id, ""}]
+		paid := counts[event{"order.paid", o.id, o.note}]
+		requested := counts[event{"receipt.requested", o.id, ""}]
 		if paid != 1 || requested != receipts {
 			t.Errorf("order %d has %d order.paid with its note and %d receipt.requested, want 1 and %d",
 				o.id, paid, requested, receipts)

@@ -13,7 +13,9 @@ import (
 
 func TestKillLosesNothing(t *testing.T) {
 	t.Parallel()
-	w, addresses, books := rig.NewWorld(t), rig.FreeAddresses(t, 2), rig.NewDownstream(t, nil)
+	w := rig.NewWorld(t)
+	addresses := rig.FreeAddresses(t, 2)
+	books := rig.NewDownstream(t, nil)
 	p := w.StartProcess(t, addresses[0], addresses[1])
 	rig.RegisterShop(t, &p.Instance)
 	rig.RegisterHandler(t, &p.Instance, "books", books.URL, nil)
@@ -37,7 +39,9 @@ func TestKillLosesNothing(t *testing.T) {
 
 func TestSpoolBridgesAnOutage(t *testing.T) {
 	t.Parallel()
-	server, folder, shop := pgtest.Cluster(t, nil), t.TempDir(), newApp(t, nil)
+	server := pgtest.Cluster(t, nil)
+	folder := t.TempDir()
+	shop := newApp(t, nil)
 	w := rig.WorldAt(t, server.URL(""))
 	i := w.Start(t, func(c *gateway.Config) { c.Settings.Spool = "file://" + folder })
 	connectStripe(t, i, shop)

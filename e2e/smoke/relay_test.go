@@ -12,7 +12,8 @@ import (
 
 func TestOutboxRelaysWhatIsCommitted(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	i := w.Start(t)
 	var got rig.LockedBuffer
 	books := rig.NewDownstream(t, func(_ http.ResponseWriter, _ *http.Request, body []byte) {
@@ -34,7 +35,8 @@ func TestOutboxRelaysWhatIsCommitted(t *testing.T) {
 
 func TestFromQueueToQueue(t *testing.T) {
 	t.Parallel()
-	w, nats := rig.NewWorld(t), rig.NewNATS(t)
+	w := rig.NewWorld(t)
+	nats := rig.NewNATS(t)
 	i := w.Start(t)
 	rig.RegisterHandler(t, i, "out", nats.Address+"/?subject=out", map[string]any{"ordering": "key"})
 	i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", nats.Address+"/?"+nats.FromIn,

@@ -26,7 +26,8 @@ func TestWebhookDuplicateAndForgery(t *testing.T) {
 	})
 	connectStripe(t, i, shop)
 
-	first, again := post(t, i, "evt_1", "pi_1"), post(t, i, "evt_1", "pi_1")
+	first := post(t, i, "evt_1", "pi_1")
+	again := post(t, i, "evt_1", "pi_1")
 	if first.Get("Inbox-Duplicate") != "" || again.Get("Inbox-Duplicate") != "true" {
 		t.Errorf("the answers have the headers %v and %v, want only the second to be a duplicate", first, again)
 	}

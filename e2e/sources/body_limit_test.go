@@ -38,7 +38,8 @@ func TestOversizedBodies(t *testing.T) {
 	for name, length := range map[string]int64{"told by Content-Length": 1 << 40, "in chunks": -1} {
 		body := &endless{}
 		request := rig.ShopRequest(t.Context(), i.Public, "m1", nil)
-		request.Body, request.ContentLength = io.NopCloser(body), length
+		request.Body = io.NopCloser(body)
+		request.ContentLength = length
 		response, err := (&http.Client{Transport: &http.Transport{}}).Do(request)
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)

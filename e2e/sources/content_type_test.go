@@ -13,7 +13,8 @@ import (
 // TestDefaultContentType: the setting goes from the command line to the handler's request.
 func TestDefaultContentType(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	i := w.Start(t)
 	got := make(chan string, 10)
 	down := rig.NewDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {

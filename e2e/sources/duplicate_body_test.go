@@ -274,7 +274,8 @@ func TestSomeItemsDiffer(t *testing.T) {
 // A service gives two events of its outbox one id. The second one isn't lost when its row has gone.
 func TestAnotherEventOfOneID(t *testing.T) {
 	t.Parallel()
-	w, shop := rig.NewWorld(t), rig.OpenShop(t, pgtest.New(t).URL)
+	w := rig.NewWorld(t)
+	shop := rig.OpenShop(t, pgtest.New(t).URL)
 	i := w.Start(t)
 	books := newTaker(t)
 	rig.RegisterHandler(t, i, "books", books.URL, nil)
@@ -382,7 +383,8 @@ func TestStripesTestEvents(t *testing.T) {
 	}
 	const event = `{"id": "%s", "object": "event", "type": "payment_intent.succeeded", "created": %d,
 		"data": {"object": {"id": "pi_00000000000000"}}}`
-	first, second := fmt.Sprintf(event, "evt_00000000000000", 1), fmt.Sprintf(event, "evt_00000000000000", 2)
+	first := fmt.Sprintf(event, "evt_00000000000000", 1)
+	second := fmt.Sprintf(event, "evt_00000000000000", 2)
 	for _, body := range []string{first, second, second, first} {
 		post(body)
 	}

@@ -29,7 +29,8 @@ func TestForgedUploadsTakeLittleMemory(t *testing.T) {
 				r, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, p.Public+"/in/github", bytes.NewReader(body))
 				r.Header.Set("X-Hub-Signature-256", fmt.Sprintf("sha256=%064d", 0))
 				if response, err := http.DefaultClient.Do(r); err == nil { // an upload that gives way may be cut off
-					if _ = response.Body.Close(); response.StatusCode == http.StatusUnauthorized {
+					_ = response.Body.Close()
+					if response.StatusCode == http.StatusUnauthorized {
 						read.Add(1)
 					}
 				}

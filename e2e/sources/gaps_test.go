@@ -22,9 +22,11 @@ import (
 // stored and delivered meanwhile.
 func TestGapCheck(t *testing.T) {
 	t.Parallel()
-	f, w := eventstest.New(t, "stripe"), rig.NewWorld(t)
+	f := eventstest.New(t, "stripe")
+	w := rig.NewWorld(t)
 	i := w.Start(t, rig.WithSheets(f))
-	source, url := rig.ListedSource(f, "shop"), i.Public+"/in/shop"
+	source := rig.ListedSource(f, "shop")
+	url := i.Public + "/in/shop"
 	delete(source, "api_key")
 	source["lookup_keys"] = []string{"{json:id}"}
 	i.Call(t, "POST", "/sources", source, nil)
@@ -66,7 +68,8 @@ func TestGapCheck(t *testing.T) {
 		return i.Metric(t, `inboxd_gap_missing_events{source="shop"}`) == 5
 	})
 
-	blocked, release := make(chan struct{}), make(chan struct{})
+	blocked := make(chan struct{})
+	release := make(chan struct{})
 	var once sync.Once
 	f.OnRequest(func(r *http.Request) {
 		once.Do(func() { close(blocked) })
@@ -88,9 +91,10 @@ func TestGapCheck(t *testing.T) {
 	i.Expect(t, 0, "sources get shop", "Complete up to")
 	for n := range 6 {
 		header, _ := headers.Load(f.ID(n))
-		from, signed := header.(http.Header).Get("Inbox-Fetched"), header.(http.Header).Get("Stripe-Signature") != ""
+		from := header.(http.Header).Get("Inbox-Fetched")
+		signed := header.(http.Header).Get("Stripe-Signature") != ""
 		if fetched := n != 0 && n != 5; strings.HasPrefix(from, "127.0.0.1:") != fetched || signed == fetched ||
-			!fetched && from != "" {
+			(!fetched && from != "") {
 			t.Errorf("event %d has inbox-fetched %q and a signature: %t", n, from, signed)
 		}
 	}
@@ -118,19 +122,22 @@ func TestGapCheck(t *testing.T) {
 // TestAPIKeyStaysSecret tries the calls that could reveal the key, or send it elsewhere.
 func TestAPIKeyStaysSecret(t *testing.T) {
 	t.Parallel()
-	f, w := eventstest.New(t, "github"), rig.NewWorld(t)
+	f := eventstest.New(t, "github")
+	w := rig.NewWorld(t)
 	var requests atomic.Int64
 	f.OnRequest(func(*http.Request) { requests.Add(1) })
 	// The rule keeps the instance from resolving a vendor's host, whatever else is broken.
 	onlyFake := func(cfg *gateway.Config) { cfg.Settings.EgressDeny = []string{"*.stripe.com", "*.chargebee.com"} }
-	i, key := w.Start(t, rig.WithSheets(f), onlyFake), f.Key().Reveal()
+	i := w.Start(t, rig.WithSheets(f), onlyFake)
+	key := f.Key().Reveal()
 	var said []string
 	ask := func(want int, method, path string, in any, part string) {
 		t.Helper()
 		var out json.RawMessage
 		status, err := rig.Operators{URL: i.Admin, Token: i.Token}.Call(t.Context(), method, path, in, &out)
 		text := fmt.Sprint(string(out), err)
-		if said = append(said, text); status != want || !strings.Contains(text, part) {
+		said = append(said, text)
+		if status != want || !strings.Contains(text, part) {
 			t.Errorf("%s %s %v = %d %s, want %d with %q", method, path, in, status, text, want, part)
 		}
 	}
@@ -216,7 +223,8 @@ func TestAPIKeyStaysSecret(t *testing.T) {
 	i = w.Start(t, rig.WithSheets(f), func(cfg *gateway.Config) {
 		cfg.Settings.SecretKeys, cfg.Settings.EgressDeny = newKey, []string{"private"}
 	})
-	if i.Expect(t, 1, "gaps check code --since 1h", "egress"); requests.Load() != before {
+	i.Expect(t, 1, "gaps check code --since 1h", "egress")
+	if requests.Load() != before {
 		t.Error("the key was sent to a denied address")
 	}
 	i.Command(t, 0, "sources", "delete", "code")

@@ -150,7 +150,8 @@ func TestConcurrentDuplicates(t *testing.T) {
 	}
 	close(start)
 	wg.Wait()
-	firsts, ids := 0, map[string]bool{}
+	firsts := 0
+	ids := map[string]bool{}
 	for n := range copies {
 		if statuses[n] != http.StatusOK {
 			t.Errorf("copy %d was answered %d, want 200", n, statuses[n])
@@ -482,7 +483,8 @@ func TestLimits(t *testing.T) {
 	} {
 		request := rig.ShopRequest(t.Context(), i.Public, test.name, test.body)
 		if test.chunked {
-			request.Body, request.ContentLength = io.NopCloser(struct{ io.Reader }{bytes.NewReader(test.body)}), -1
+			request.Body = io.NopCloser(struct{ io.Reader }{bytes.NewReader(test.body)})
+			request.ContentLength = -1
 		}
 		if test.path != "" {
 			request.URL.Path = test.path
@@ -624,7 +626,8 @@ func TestSlowHandlerBlocksNoOther(t *testing.T) {
 func TestChangesAreEffectiveEverywhere(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
-	one, other := w.Start(t), w.Start(t)
+	one := w.Start(t)
+	other := w.Start(t)
 	rig.RegisterShop(t, one)
 	client := &http.Client{}
 	status := func(id string) int {

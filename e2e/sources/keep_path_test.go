@@ -55,7 +55,8 @@ func (w *pathWorld) wantCalls(t *testing.T, want string) {
 	rig.Eventually(t, "everything is delivered", func() bool { return w.Count(t, `SELECT count(*) FROM delivery`) == 0 })
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if slices.Sort(w.called); strings.Join(w.called, " ") != want {
+	slices.Sort(w.called)
+	if strings.Join(w.called, " ") != want {
 		t.Fatalf("the app was called at %q, want %s", w.called, want)
 	}
 	w.called = nil
@@ -63,7 +64,8 @@ func (w *pathWorld) wantCalls(t *testing.T, want string) {
 
 func TestKeepPath(t *testing.T) {
 	t.Parallel()
-	w, token := newPathWorld(t), "/"+pathTokenOfShop
+	w := newPathWorld(t)
+	token := "/" + pathTokenOfShop
 	w.Expect(t, 0, "connect none --name shop --keep-path --to "+w.app+"/hook/")
 	w.Expect(t, 0, "sources change shop --path-token-file "+rig.TempFile(t, pathTokenOfShop), "old path token")
 	w.Expect(t, 0, `handlers create refunds --source shop --expression path.startsWith("/refund/") --to `+w.app+"/plain")

@@ -203,7 +203,8 @@ func TestARefusalForSizeIsANoteForADay(t *testing.T) {
 
 func TestAWebhookThatHasWaitedInAQueue(t *testing.T) {
 	t.Parallel()
-	s, nats := newConnectedShop(t, ""), rig.NewNATS(t)
+	s := newConnectedShop(t, "")
+	nats := rig.NewNATS(t)
 	body := paymentEvent("bridged", 0)
 	header := http.Header{"Stripe-Signature": {rig.StripeSignature(shopsSecret, time.Now().Add(-time.Hour), body)}}
 	if err := nats.Writer(t, nats.ToIn).Write(t.Context(), &queue.Outgoing{Header: header, Body: body}); err != nil {

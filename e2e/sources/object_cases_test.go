@@ -60,7 +60,8 @@ func (c objectCase) template(t *testing.T) string {
 	body := c.published(t)
 	var numbers []string
 	for path, value := range c.Set {
-		parent, names := body, strings.Split(path, ".")
+		parent := body
+		names := strings.Split(path, ".")
 		for ; len(names) > 1; names = names[1:] {
 			parent = parent[names[0]].(map[string]any)
 		}

@@ -35,7 +35,8 @@ func TestLatestOnlyWithEachSheet(t *testing.T) {
 			t.Errorf("the sheet %s names an object, so it needs a case in %s", name, objectCases)
 		}
 	}
-	w, addresses := rig.NewWorld(t), rig.FreeAddresses(t, 2)
+	w := rig.NewWorld(t)
+	addresses := rig.FreeAddresses(t, 2)
 	i := &w.StartProcess(t, addresses[0], addresses[1]).Instance
 	for n, c := range cases {
 		p, _ := catalog.Provider(c.Provider)
@@ -104,7 +105,8 @@ func (c objectCase) run(t *testing.T, w *rig.World, i *rig.Instance, catalog *pr
 	mu.Lock()
 	defer mu.Unlock()
 	slices.Sort(want)
-	if slices.Sort(got); !slices.Equal(got, want) {
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
 		t.Errorf("the handler got %d messages, want %d:\n got %.300q\nwant %.300q", len(got), len(want), got, want)
 	}
 }

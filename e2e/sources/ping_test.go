@@ -28,7 +28,8 @@ func TestPing(t *testing.T) {
 	var got http.Header
 	var sent []byte
 	handler := rig.NewDownstream(t, func(rw http.ResponseWriter, r *http.Request, body []byte) {
-		got, sent = r.Header.Clone(), body
+		got = r.Header.Clone()
+		sent = body
 		rw.WriteHeader(status)
 		_, _ = rw.Write([]byte("seen " + strings.Repeat("x", 2000)))
 	})
@@ -56,7 +57,8 @@ func TestPing(t *testing.T) {
 		t.Errorf("sent %s with %v", sent, got)
 	}
 
-	status, ping = http.StatusTeapot, api.Ping{}
+	status = http.StatusTeapot
+	ping = api.Ping{}
 	i.Call(t, http.MethodPost, "/handlers/books/ping", nil, &ping)
 	if ping.OK || ping.ResponseStatus == nil || *ping.ResponseStatus != 418 || ping.Class != "status" ||
 		ping.Error != "answered 418" {

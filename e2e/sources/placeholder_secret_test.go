@@ -49,7 +49,8 @@ func TestPlaceholderSecrets(t *testing.T) {
 	}
 	rig.Eventually(t, "the placeholder is a finding", func() bool { return reported("shop") })
 
-	placeholder, genuine := save("<secret>"), save("whsec_Zm9vYmFyYmF6cXV4MTIzNDU2Nzg5")
+	placeholder := save("<secret>")
+	genuine := save("whsec_Zm9vYmFyYmF6cXV4MTIzNDU2Nzg5")
 	for _, args := range [][]string{
 		{"sources", "create", "script", "--provider", "stripe", "--secret-file", placeholder},
 		{"sources", "change", "script", "--secret-file", genuine, "--username", "u", "--password-file", placeholder},

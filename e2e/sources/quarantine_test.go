@@ -266,7 +266,8 @@ func TestSourcesThatRefuseOrAreSilent(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
 	ingress := func(cfg *gateway.Config) { cfg.Settings.Roles = []string{"ingest", "admin"} }
-	leader, instances := w.Start(t), []*rig.Instance{w.Start(t, ingress), w.Start(t, ingress)}
+	leader := w.Start(t)
+	instances := []*rig.Instance{w.Start(t, ingress), w.Start(t, ingress)}
 	rig.RegisterShop(t, leader)
 	for name, after := range map[string]string{"quiet": "1ms", "rare": "8760h"} {
 		leader.Call(t, http.MethodPost, "/sources", map[string]any{
@@ -382,7 +383,7 @@ func TestSubscriptionWaitsForAnOperator(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if status := i.PostSigned(t, signed); forge && status != http.StatusUnauthorized || !forge && status/100 != 2 {
+		if status := i.PostSigned(t, signed); (forge && status != http.StatusUnauthorized) || (!forge && status/100 != 2) {
 			t.Fatalf("forged: %t, answered %d", forge, status)
 		}
 	}

@@ -91,7 +91,8 @@ func TestQueryIsPartOfTheMessage(t *testing.T) {
 	w.Expect(t, 0, "messages get "+numbers[1], "Query: topic=payment&id=102\n")
 	w.Expect(t, 0, "messages timeline "+numbers[1], "api_key looks like a credential")
 	var found struct{ Items []client.Message }
-	if w.Call(t, http.MethodGet, "/messages?text=id%3D102", nil, &found); len(found.Items) != 1 ||
+	w.Call(t, http.MethodGet, "/messages?text=id%3D102", nil, &found)
+	if len(found.Items) != 1 ||
 		found.Items[0].ID != numbers[1] {
 		t.Errorf("the search found %+v, want message %s", found.Items, numbers[1])
 	}

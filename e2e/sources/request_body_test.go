@@ -211,12 +211,14 @@ func TestLongKeysAreFoundAndExplained(t *testing.T) {
 
 	for _, query := range []string{"ordering_key=" + url.QueryEscape(long+"1"), "biz_key=%001"} {
 		var found client.MessageList
-		if i.Call(t, http.MethodGet, "/messages?"+query, nil, &found); len(found.Items) != 1 || found.Items[0].ID != number {
+		i.Call(t, http.MethodGet, "/messages?"+query, nil, &found)
+		if len(found.Items) != 1 || found.Items[0].ID != number {
 			t.Errorf("%.20s finds %+v", query, found.Items)
 		}
 	}
 	var found client.FoundList
-	if i.Call(t, http.MethodGet, "/lookup?key="+url.QueryEscape(long+"1"), nil, &found); len(found.Items) != 1 {
+	i.Call(t, http.MethodGet, "/lookup?key="+url.QueryEscape(long+"1"), nil, &found)
+	if len(found.Items) != 1 {
 		t.Errorf("a lookup finds %+v", found.Items)
 	}
 	var timeline client.Timeline
@@ -243,7 +245,8 @@ func TestURLCheckStoresNothing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _ = response.Body.Close(); response.StatusCode != want {
+		_ = response.Body.Close()
+		if response.StatusCode != want {
 			t.Errorf("%s was answered %d, want %d", method, response.StatusCode, want)
 		}
 	}

@@ -93,10 +93,12 @@ func TestSend(t *testing.T) {
 		t.Errorf("the event is about a %q (%v): %s", event.Data.Object.Object, err, body)
 	}
 
-	if status, _, refused = send("orders"); status == 0 || !strings.Contains(refused, "INSERT INTO outbox_task") {
+	status, _, refused = send("orders")
+	if status == 0 || !strings.Contains(refused, "INSERT INTO outbox_task") {
 		t.Errorf("send to an outbox ended with %d: %s", status, refused)
 	}
-	if status, _, refused = send("shpo"); status == 0 || !strings.HasSuffix(refused, "Did you mean shop?\n") {
+	status, _, refused = send("shpo")
+	if status == 0 || !strings.HasSuffix(refused, "Did you mean shop?\n") {
 		t.Errorf("send to no source ended with %d: %s", status, refused)
 	}
 }

@@ -71,7 +71,8 @@ func TestSenderClosesItsHalf(t *testing.T) {
 		conn := dialSender(t, i)
 		request := rig.ShopRequest(t.Context(), i.Public, fmt.Sprint("m", n), []byte("{}"))
 		if chunked {
-			request.ContentLength, request.TransferEncoding = -1, []string{"chunked"}
+			request.ContentLength = -1
+			request.TransferEncoding = []string{"chunked"}
 		}
 		conn.send(t, request)
 		if err := conn.CloseWrite(); err != nil {

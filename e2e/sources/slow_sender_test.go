@@ -88,7 +88,8 @@ func TestSlowSenders(t *testing.T) {
 					size = long
 				}
 				body := []byte(`"` + strings.Repeat("x", size) + `"`)
-				status, err := 0, error(nil)
+				status := 0
+				err := error(nil)
 				for range 3 { // as providers do; on a busy machine one may come slowly itself
 					status, _, err = rig.PostShop(t.Context(), client, i.Public, fmt.Sprint("m", n), body)
 					if status == http.StatusOK {

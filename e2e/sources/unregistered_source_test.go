@@ -16,7 +16,8 @@ import (
 func TestMistypedURL(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
-	one, other := w.Start(t), w.Start(t)
+	one := w.Start(t)
+	other := w.Start(t)
 	rig.RegisterShop(t, one)
 	one.Call(t, http.MethodPost, "/sources", map[string]any{"name": "refunds", "provider": "none", "enabled": false}, nil)
 	one.Call(t, http.MethodPost, "/sources", map[string]any{

@@ -19,9 +19,12 @@ import (
 // and the other in its spool. Then each kind of process is killed. Shops send all the time.
 func TestKillsAndMove(t *testing.T) {
 	t.Parallel()
-	stayAtA, leaveA := shopsIn(86, 128, 200, 254), shopsIn(0, 30, 60, 84)
-	stayAtB, leaveB := shopsIn(85, 129, 201, 255), shopsIn(1, 31, 61, 83)
-	all, moved := slices.Concat(stayAtA, leaveA, leaveB, stayAtB), slices.Concat(leaveA, leaveB)
+	stayAtA := shopsIn(86, 128, 200, 254)
+	leaveA := shopsIn(0, 30, 60, 84)
+	stayAtB := shopsIn(85, 129, 201, 255)
+	leaveB := shopsIn(1, 31, 61, 83)
+	all := slices.Concat(stayAtA, leaveA, leaveB, stayAtB)
+	moved := slices.Concat(leaveA, leaveB)
 	app := httptest.NewServer(all)
 	t.Cleanup(app.Close)
 	p, installations := startInstallations(t, 3, shipped(t, "buckets.map"), app.URL)
@@ -193,7 +196,8 @@ func (group shops) check(t *testing.T, want ...string) {
 			}
 			latest, from = d.version, append(from, d.installation)
 		}
-		if from = slices.Compact(from); !slices.Equal(from, want) {
+		from = slices.Compact(from)
+		if !slices.Equal(from, want) {
 			t.Errorf("%s was delivered by %v, want %v", s.domain, from, want)
 		}
 	}

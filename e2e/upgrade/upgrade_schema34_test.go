@@ -45,10 +45,12 @@ func TestUpgradeSchema34(t *testing.T) {
 	url, before := released.MigrateDump(t, "../testdata/upgrade/schema34.sql", "partition_expiry", "job_skipped")
 	shop := pgtest.New(t).URL
 	rig.RestoreDump(t, shop, "../testdata/upgrade/outbox34.sql")
-	broker, streams := natstest.New(t, nil), map[string]jetstream.Stream{}
+	broker := natstest.New(t, nil)
+	streams := map[string]jetstream.Stream{}
 	for _, name := range []string{"stock", "bus"} {
 		stream, err := broker.JS.CreateStream(t.Context(), jetstream.StreamConfig{Name: name, Subjects: []string{name}})
-		if streams[name] = stream; err != nil {
+		streams[name] = stream
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -75,7 +77,9 @@ func TestUpgradeSchema34(t *testing.T) {
 		schema34Handlers, handlers.URL)
 	i := w.Start(t, func(cfg *gateway.Config) {
 		s := &cfg.Settings
-		s.AdminURL, s.OIDCIssuer, s.OIDCClientID = "http://127.0.0.1", handlers.URL, "inboxd"
+		s.AdminURL = "http://127.0.0.1"
+		s.OIDCIssuer = handlers.URL
+		s.OIDCClientID = "inboxd"
 		s.OIDCRoles = []string{"ops=operate"}
 	})
 	i.Token = schema34Admin

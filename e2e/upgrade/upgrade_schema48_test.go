@@ -71,7 +71,8 @@ func TestUpgradeSchema48(t *testing.T) {
 	}
 
 	// The addresses become those of this test. The claim and the listener must last while it runs.
-	w, host := rig.WorldAt(t, url), strings.TrimPrefix(others.URL, "http://")
+	w := rig.WorldAt(t, url)
+	host := strings.TrimPrefix(others.URL, "http://")
 	w.Exec(t, `UPDATE handler SET url = replace(url, $1, $2) WHERE format = ''`, schema48Host, host)
 	w.Exec(t, `UPDATE source SET api_key_for = replace(api_key_for, $1, $2)`, schema48Host, host)
 	w.Exec(t, `UPDATE delivery SET lease_until = now() + '1 hour' WHERE status = 'PROCESSING'`)

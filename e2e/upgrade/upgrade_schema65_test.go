@@ -91,7 +91,8 @@ func TestUpgradeSchema65(t *testing.T) {
 	}
 	for query, want := range map[string]int{"source=shops": 8, "tenant=https://south.example/": 2} {
 		var list client.MessageList
-		if i.Call(t, http.MethodGet, "/messages?"+query, nil, &list); len(list.Items) != want {
+		i.Call(t, http.MethodGet, "/messages?"+query, nil, &list)
+		if len(list.Items) != want {
 			t.Errorf("%d messages have %s, want %d", len(list.Items), query, want)
 		}
 	}

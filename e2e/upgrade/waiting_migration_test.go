@@ -67,7 +67,8 @@ func (u *blockedUpgrade) start(t *testing.T, args ...string) *command {
 		c.status = program.Run(t.Context(), append(args, "--database-url", u.URL), &c.output, &c.output, nil)
 	}()
 	t.Cleanup(func() {
-		if <-c.ended; t.Failed() {
+		<-c.ended
+		if t.Failed() {
 			t.Logf("inboxd %s printed:\n%s", args[0], &c.output)
 		}
 	})
@@ -94,7 +95,8 @@ func (u *blockedUpgrade) timesNamed(c *command) int {
 // TestUpgradeDuringBackup takes the lock that pg_dump takes, and upgrades with the spool of the earlier release.
 func TestUpgradeDuringBackup(t *testing.T) {
 	t.Parallel()
-	u, spool := newBlockedUpgrade(t, `LOCK TABLE source IN ACCESS SHARE MODE`), t.TempDir()
+	u := newBlockedUpgrade(t, `LOCK TABLE source IN ACCESS SHARE MODE`)
+	spool := t.TempDir()
 	released.CopySpool(t, state87+"/spool", spool, dump87, string(rig.ReadFile(t, state87+"/secret-keys")))
 	if err := os.RemoveAll(filepath.Join(spool, "owner")); err != nil { // it names the address of the dump's database
 		t.Fatal(err)
@@ -115,7 +117,8 @@ func TestUpgradeDuringBackup(t *testing.T) {
 	if err := u.blocker.Rollback(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if <-up.ended; up.status != 0 {
+	<-up.ended
+	if up.status != 0 {
 		t.Errorf("migrate up ended with %d", up.status)
 	}
 	var states []int
@@ -161,7 +164,8 @@ func TestMigrationFailsAfterWaiting(t *testing.T) {
 	if err := u.blocker.Commit(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if <-serve.ended; serve.status != 1 || !strings.Contains(serve.output.String(), "apply migration 90") {
+	<-serve.ended
+	if serve.status != 1 || !strings.Contains(serve.output.String(), "apply migration 90") {
 		t.Errorf("serve ended with %d, want 1 and the migration's error", serve.status)
 	}
 }

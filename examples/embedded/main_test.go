@@ -20,7 +20,8 @@ import (
 
 // TestPayment follows a payment from its provider into the books and on to shipping.
 func TestPayment(t *testing.T) {
-	ctx, database := t.Context(), pgtest.New(t).URL
+	ctx := t.Context()
+	database := pgtest.New(t).URL
 	err := transact(ctx, database, func(tx pgx.Tx) error {
 		if err := books.Migrate(ctx, tx); err != nil {
 			return err
@@ -31,7 +32,8 @@ func TestPayment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	public, admin := freeAddress(t), freeAddress(t)
+	public := freeAddress(t)
+	admin := freeAddress(t)
 	key := "--secret-keys=" + inboxd(t, "secrets", "key")
 	token := inboxd(t, "tokens", "create", "operator", "--role=admin", "--database-url="+database)
 	t.Setenv("PAYMENTS_SECRET", "whsec_dGhpcyBwcm90ZWN0cyBub3RoaW5n")

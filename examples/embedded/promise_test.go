@@ -80,7 +80,8 @@ func operate(t *testing.T, url, token string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shipping, done := client.HandlerFilter("shipping"), client.DeliveryStatusDONE
+	shipping := client.HandlerFilter("shipping")
+	done := client.DeliveryStatusDONE
 	list := read[client.DeliveryList](t)(api.ListDeliveries(ctx, &client.ListDeliveriesParams{
 		Handler: &shipping, Status: &done,
 	}))

@@ -165,7 +165,8 @@ func (s *stage) start(name string, args []string, env ...string) error {
 		return err
 	}
 	cmd := exec.Command(self, args...)
-	cmd.Env, cmd.Stderr = append(os.Environ(), env...), s.log
+	cmd.Env = append(os.Environ(), env...)
+	cmd.Stderr = s.log
 	if err := cmd.Start(); err != nil {
 		return err
 	}

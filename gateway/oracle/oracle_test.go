@@ -189,7 +189,8 @@ func (b *browser) who(t *testing.T) *client.Identity {
 func TestSignIn(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t, "admins=admin,payments=operate:payments-*,everybody=read:nothing:nothing")
-	ada, eve := g.browser(t), g.browser(t)
+	ada := g.browser(t)
+	eve := g.browser(t)
 	if why := ada.signIn(t, "ada"); why != "" {
 		t.Fatalf("refused for %s: %s", why, g.log.String())
 	}
@@ -230,7 +231,8 @@ func TestSignIn(t *testing.T) {
 	if why := ada.signIn(t, "ada"); why != "" {
 		t.Errorf("again, refused for %s", why)
 	}
-	if ada.Jar = old; ada.who(t) != nil {
+	ada.Jar = old
+	if ada.who(t) != nil {
 		t.Error("an old session came back with the new one")
 	}
 }
@@ -307,7 +309,8 @@ func TestForeignIDTokens(t *testing.T) {
 		}
 		var code string
 		b.CheckRedirect = func(r *http.Request, _ []*http.Request) error {
-			if code = r.URL.Query().Get("code"); code != "" {
+			code = r.URL.Query().Get("code")
+			if code != "" {
 				return http.ErrUseLastResponse
 			}
 			return nil
@@ -319,7 +322,8 @@ func TestForeignIDTokens(t *testing.T) {
 		}
 		return tokens.Extra("id_token").(string)
 	}
-	other, old := tokenOf("other"), tokenOf("inboxd")
+	other := tokenOf("other")
+	old := tokenOf("inboxd")
 	for _, test := range []struct{ name, token, says string }{
 		{"of another client", other, "audience"},
 		{"belongs to another sign-in", old, "another sign-in"},

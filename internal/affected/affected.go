@@ -63,7 +63,7 @@ func orderingKey(s *inbox.Source) string {
 
 func byRetention(ctx context.Context, conn pg.Conn, before, after *inbox.Source) []string {
 	was, is := before.Retention, after.Retention
-	if is.MessageDays == 0 || was.MessageDays != 0 && was.MessageDays <= is.MessageDays {
+	if is.MessageDays == 0 || (was.MessageDays != 0 && was.MessageDays <= is.MessageDays) {
 		return nil
 	}
 	n, err := countExpired(ctx, conn, after.ID, is.MessageDays)
@@ -138,7 +138,7 @@ func ByHandler(ctx context.Context, conn pg.Conn, before, after *inbox.Handler) 
 func effectsOnAll(before, after *inbox.Handler) (effects []string) {
 	isGone := func(glob string) bool { return !slices.Contains(after.MessageTypes, glob) }
 	fewerTypes := slices.ContainsFunc(before.MessageTypes, isGone) && isGone("*")
-	if fewerTypes || after.Expression != "" && after.Expression != before.Expression {
+	if fewerTypes || (after.Expression != "" && after.Expression != before.Expression) {
 		effects = append(effects, "They are still sent, because types and expressions select only new messages.")
 	}
 	if (before.Ordering == inbox.OrderingKey) != (after.Ordering == inbox.OrderingKey) {

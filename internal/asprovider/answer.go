@@ -59,7 +59,7 @@ func (b *Builder) PingRules(h *inbox.Handler) (rules AnswerRules) {
 	snapshot := b.Snapshot()
 	signing := b.pingSource(snapshot, h)
 	for _, source := range snapshot.Sources {
-		if source == signing || signing == nil && h.SubscribesTo(source.Name) {
+		if source == signing || (signing == nil && h.SubscribesTo(source.Name)) {
 			scheme, _ := b.Sheets.ResignScheme(source)
 			rules = rules.with(scheme)
 		}

@@ -99,7 +99,7 @@ func (b *Builder) BuildDelivery(ctx context.Context, c inbox.Claim, m *inbox.Mes
 		unsubscribed := *a.Handler
 		unsubscribed.Sources, a.Handler = nil, &unsubscribed
 	}
-	if b.Backlogs == nil || source != nil && a.Handler.SubscribesTo(source.Name) {
+	if b.Backlogs == nil || (source != nil && a.Handler.SubscribesTo(source.Name)) {
 		return b.buildFrom(snapshot, c.SourceID, m, a)
 	}
 	lost, err := b.Backlogs.lossOf(ctx, a.Handler, c)
@@ -109,7 +109,8 @@ func (b *Builder) BuildDelivery(ctx context.Context, c inbox.Claim, m *inbox.Mes
 	if lost == nil {
 		return b.buildFrom(snapshot, c.SourceID, m, a)
 	}
-	if source = lost.source; lost.getsSecret && b.SendsSecret(source) {
+	source = lost.source
+	if lost.getsSecret && b.SendsSecret(source) {
 		source, a.withheld = lost.formerPasswords(a.Handler, m)
 	}
 	signer, err := b.signer(nil, source)
@@ -142,7 +143,8 @@ func (b *Builder) build(source *inbox.Source, signer resign.Signer, m *inbox.Mes
 	r.Withheld = a.withheld != ""
 	host, _ := m.Headers.Fetched()
 	kind := signer.Scheme().Kind
-	switch r.Unsigned = cmp.Or(a.withheld, b.whyWithheld(a.Handler, source, kind)); {
+	r.Unsigned = cmp.Or(a.withheld, b.whyWithheld(a.Handler, source, kind))
+	switch {
 	case r.Unsigned != "" && a.Handler != nil:
 	case kind != resign.SharedSecret && kind != resign.PlainSecret:
 		r.Unsigned = whyUnsigned[kind]
@@ -156,7 +158,8 @@ func (b *Builder) build(source *inbox.Source, signer resign.Signer, m *inbox.Mes
 		})
 	}
 	if errors.Is(err, resign.ErrUnverified) {
-		r.Unsigned, err = err.Error(), nil
+		r.Unsigned = err.Error()
+		err = nil
 	}
 	return r, err
 }
@@ -193,7 +196,8 @@ func (b *Builder) signer(snapshot *inbox.Snapshot, source *inbox.Source) (resign
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.snapshot != snapshot {
-		b.snapshot, b.signers = snapshot, make(map[int64]resign.Signer)
+		b.snapshot = snapshot
+		b.signers = make(map[int64]resign.Signer)
 	}
 	if b.signers[source.ID] == nil {
 		signer, err := b.newSigner(source)

@@ -126,7 +126,8 @@ func (b *Backlogs) lossOf(ctx context.Context, h *inbox.Handler, c inbox.Claim) 
 
 // subscribed returns the handler as it was subscribed to the source.
 func (l *loss) subscribed(h inbox.Handler) *inbox.Handler {
-	h.Sources, h.SecretGrants = []string{l.source.Name}, nil
+	h.Sources = []string{l.source.Name}
+	h.SecretGrants = nil
 	if l.getsSecret {
 		h.SecretGrants = []string{grantOf(l.source)}
 	}

@@ -16,7 +16,8 @@ import (
 // returns the whole source and the reason.
 func (l *loss) formerPasswords(h *inbox.Handler, m *inbox.Message) (_ *inbox.Source, withheld string) {
 	known := *l.source
-	known.Secrets, known.SecretInfo = nil, nil
+	known.Secrets = nil
+	known.SecretInfo = nil
 	cause := "its password or token has been replaced"
 	for _, info := range l.source.SecretInfo {
 		switch {

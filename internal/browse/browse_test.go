@@ -161,8 +161,12 @@ SELECT n, 1, 1, now(), now() - n * interval '1 microsecond', n, 'DONE' FROM gene
 func TestLookUp(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	byBiz, byOrder, byID, by2 := f.NewMessage("a"), f.NewMessage("b"), f.NewMessage("order 7"), f.NewMessage("c")
-	byBiz.BizKey, byOrder.OrderingKey = "order 7", "order 7"
+	byBiz := f.NewMessage("a")
+	byOrder := f.NewMessage("b")
+	byID := f.NewMessage("order 7")
+	by2 := f.NewMessage("c")
+	byBiz.BizKey = "order 7"
+	byOrder.OrderingKey = "order 7"
 	by2.MessageType, by2.BizKey, by2.OrderingKey = "refunded", "order 7", "order 7" // another fact of the order
 	f.MustInsert(t, byBiz, f.NewMessage("x"), byOrder, byID, by2)
 	for _, limit := range []int{1, 3, 50} {

@@ -78,7 +78,8 @@ ORDER BY id`, filter.DeliveredFrom, end, filter.HandlerID, filter.MessageType)
 		if !filter.OldestFirst {
 			slices.Reverse(got)
 		}
-		if found += len(want); !slices.Equal(got, want) {
+		found += len(want)
+		if !slices.Equal(got, want) {
 			t.Errorf("ListMessages(%+v) has %d messages, want %d others", filter, len(got), len(want))
 		}
 	}

@@ -30,7 +30,8 @@ func TestExcerpts(t *testing.T) {
 		{"the query", "c-9", "", "query cart=[c-9]"},
 		{"not the secret header", "secret", "no secret", "body no [secret]"},
 	} {
-		search, kept := reader.NewMatcher(tt.text, "", false), map[int64]browse.Excerpt{}
+		search := reader.NewMatcher(tt.text, "", false)
+		kept := map[int64]browse.Excerpt{}
 		search.KeepExcerpts(kept)
 		if _, err := search.Find()(t.Context(), &inbox.Message{ID: 1, Headers: headers, Body: []byte(tt.body)}); err != nil {
 			t.Fatal(err)

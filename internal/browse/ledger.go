@@ -48,13 +48,15 @@ func walkLedger[T any](
 				if len(page.Items) == limit {
 					return page, nil
 				}
-				page.Items, page.Next = append(page.Items, e.item), e.at
+				page.Items = append(page.Items, e.item)
+				page.Next = e.at
 			}
 			if e.number == step {
 				after = e.at
 			}
 		}
-		if page.Next = after; after == (inbox.LedgerPosition{}) {
+		page.Next = after
+		if after == (inbox.LedgerPosition{}) {
 			return page, nil
 		}
 	}

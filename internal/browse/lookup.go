@@ -67,7 +67,8 @@ func (db *DB) LookUp(
 				page.Items = append(page.Items, m)
 			}
 		}
-		if page.Next = (inbox.DeliveryID{Message: next}); next == 0 || len(page.Items) == limit || within == nil {
+		page.Next = (inbox.DeliveryID{Message: next})
+		if next == 0 || len(page.Items) == limit || within == nil {
 			break
 		}
 	}
@@ -91,7 +92,8 @@ func (db *DB) lookUp(
 	}
 	slices.Sort(ids)
 	slices.Reverse(ids)
-	if ids = slices.Compact(ids); len(ids) > limit {
+	ids = slices.Compact(ids)
+	if len(ids) > limit {
 		ids = ids[:limit]
 		next = ids[limit-1]
 	}

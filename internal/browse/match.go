@@ -62,7 +62,8 @@ func (f *Matcher) Find() Find {
 
 // Matches reports whether a message or a quarantined request matches. kind is as in Candidate.
 func (f *Matcher) Matches(ctx context.Context, m *inbox.Message, kind string) (bool, error) {
-	if f.examined++; m.Headers.IsErased() {
+	f.examined++
+	if m.Headers.IsErased() {
 		return false, nil
 	}
 	source, err := f.Source(ctx, m.SourceID)
@@ -79,7 +80,8 @@ func (f *Matcher) Matches(ctx context.Context, m *inbox.Message, kind string) (b
 	}
 	answer := f.reader.Expressions.Evaluate(m, source, []string{f.expression})[0]
 	if answer.Failure != "" {
-		f.failed, f.failure = append(f.failed, f.examined), cmp.Or(f.failure, answer.Failure)
+		f.failed = append(f.failed, f.examined)
+		f.failure = cmp.Or(f.failure, answer.Failure)
 	}
 	return answer.Yes, nil
 }
@@ -125,7 +127,8 @@ func (f *Matcher) hasText(ctx context.Context, m *inbox.Message, source *inbox.S
 // Undecided returns on how many of the first n messages the expression failed, and the first error. A page ends before
 // the messages that were examined beyond its last match.
 func (f *Matcher) Undecided(n int) (count int, failure string) {
-	if count, _ = slices.BinarySearch(f.failed, n+1); count == 0 {
+	count, _ = slices.BinarySearch(f.failed, n+1)
+	if count == 0 {
 		return 0, ""
 	}
 	return count, f.failure

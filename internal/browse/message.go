@@ -182,8 +182,11 @@ func addDeliveries(ctx context.Context, conn pg.Conn, messages []*inbox.MessageS
 		if n := len(m.Deliveries); n > 0 && m.Deliveries[n-1].DeliveryID == d.DeliveryID {
 			continue // the outcome of an earlier run: the delivery is being replayed
 		}
-		d.Source, d.SourceID = m.Source, m.SourceID
-		d.MessageID, d.MessageType, d.BizKey = m.MessageID, m.MessageType, m.BizKey
+		d.Source = m.Source
+		d.SourceID = m.SourceID
+		d.MessageID = m.MessageID
+		d.MessageType = m.MessageType
+		d.BizKey = m.BizKey
 		d.ReceivedAt = m.ReceivedAt
 		m.Deliveries = append(m.Deliveries, d)
 	}
@@ -192,7 +195,8 @@ func addDeliveries(ctx context.Context, conn pg.Conn, messages []*inbox.MessageS
 		if last := len(m.Deliveries) - 1; last >= 0 && m.Deliveries[last].DeliveryID.Handler == 0 {
 			// The message reached no handler on arrival. Any later delivery overrides this status.
 			m.CameToNone = true
-			m.Status, m.DupOf = m.Deliveries[last].Status, m.Deliveries[last].DupOf
+			m.Status = m.Deliveries[last].Status
+			m.DupOf = m.Deliveries[last].DupOf
 			m.Deliveries = m.Deliveries[:last]
 		}
 		if len(m.Deliveries) > 0 {

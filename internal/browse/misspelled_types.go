@@ -41,7 +41,8 @@ func MisspelledTypes(
 	ctx context.Context, conn pg.Conn, within *inbox.Reach, sources []*inbox.Source, handlers ...*inbox.Handler,
 ) (found []Misspelling, _ error) {
 	var globs []string
-	subscribed, read := make([][]int64, len(handlers)), make(map[int64]bool)
+	subscribed := make([][]int64, len(handlers))
+	read := make(map[int64]bool)
 	for i, h := range handlers {
 		if !within.Handler(h.ID) || slices.Contains(h.MessageTypes, "*") {
 			continue

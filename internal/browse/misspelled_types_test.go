@@ -61,7 +61,8 @@ func TestMisspelledTypesOfAHandlersOwnSources(t *testing.T) {
 	f := newFixture(t)
 	other := f.Value(t, `INSERT INTO source (name, provider) VALUES ('other', 'none') RETURNING id`)
 	f.ReadVersion(t)
-	one, two := f.NewMessage("1"), f.NewMessage("2")
+	one := f.NewMessage("1")
+	two := f.NewMessage("2")
 	one.MessageType, two.MessageType, two.SourceID = "invoice.paid", "invoices.paid", other
 	f.MustInsert(t, one, two)
 	sources := []*inbox.Source{{ID: other, Name: "other"}, {ID: f.SourceID, Name: "shop"}}
@@ -75,7 +76,8 @@ func TestMisspelledTypesOfAHandlersOwnSources(t *testing.T) {
 		found, err := browse.MisspelledTypes(t.Context(), f.Pool, nil, sources,
 			&inbox.Handler{Sources: []string{test.source}, MessageTypes: []string{test.glob}},
 			&inbox.Handler{Sources: []string{"*"}, MessageTypes: []string{"ping"}})
-		if found = append(found, browse.Misspelling{}); err != nil || found[0].Meant != test.meant {
+		found = append(found, browse.Misspelling{})
+		if err != nil || found[0].Meant != test.meant {
 			t.Errorf("%s at %s: MisspelledTypes = %+v, %v, want %q", test.glob, test.source, found, err, test.meant)
 		}
 	}

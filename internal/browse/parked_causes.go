@@ -107,7 +107,8 @@ func (db *DB) ParkedCauses(ctx context.Context, within *inbox.Reach, handler int
 // describeCauses adds details from a few example deliveries of each cause. It uses separate statements with known ids.
 // A single statement would be planned for all partitions and take seconds to compile.
 func (db *DB) describeCauses(ctx context.Context, within *inbox.Reach, causes []inbox.ParkedCause) error {
-	numbers, since := make([]int32, len(causes)), causes[0].Oldest
+	numbers := make([]int32, len(causes))
+	since := causes[0].Oldest
 	for i, c := range causes {
 		numbers[i] = int32(i)
 		if c.Oldest.Before(since) {

@@ -45,7 +45,10 @@ func TestParkedCauses(t *testing.T) {
 	f.MustInsert(t, messages...)
 	claims := f.MustClaim(t, 6)
 	timedOut := func(r inbox.Result) inbox.Result {
-		r.Class, r.ResponseStatus, r.ResponseBody, r.Error = inbox.ClassTimeout, 0, nil, "no answer within 5s"
+		r.Class = inbox.ClassTimeout
+		r.ResponseStatus = 0
+		r.ResponseBody = nil
+		r.Error = "no answer within 5s"
 		return r
 	}
 	answered := func(r inbox.Result, status int) inbox.Result {

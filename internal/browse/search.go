@@ -165,10 +165,13 @@ func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (
 		if err != nil {
 			return false, err
 		}
-		m.Headers, m.Body = nil, nil
-		s.Messages, s.next = s.Messages+1, m.ID
+		m.Headers = nil
+		m.Body = nil
+		s.Messages = s.Messages + 1
+		s.next = m.ID
 		if yes {
-			found, place[m.ID] = append(found, m), looked+i+1
+			found = append(found, m)
+			place[m.ID] = looked + i + 1
 		}
 		if i < len(piece)-1 && time.Since(s.started) >= SearchTime {
 			s.cut = true
@@ -180,7 +183,8 @@ func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (
 	}
 	for _, m := range found {
 		if s.take(m) {
-			s.Messages, s.next = place[m.ID], m.ID
+			s.Messages = place[m.ID]
+			s.next = m.ID
 			return false, nil
 		}
 	}
@@ -198,7 +202,8 @@ func (db *DB) AddPayloads(ctx context.Context, messages []*inbox.MessageState) e
 		ids.Add(m.ID, m.ReceivedAt)
 		byID[m.ID] = m
 	}
-	statement, args := readPayloads, pgx.StrictNamedArgs{"ids": ids.IDs, "from": ids.First, "to": ids.Last}
+	statement := readPayloads
+	args := pgx.StrictNamedArgs{"ids": ids.IDs, "from": ids.First, "to": ids.Last}
 	if first, last := slices.Min(ids.IDs), slices.Max(ids.IDs); last-first < 2*int64(len(ids.IDs)) {
 		statement, args["first"], args["last"] = readPayloadsNear, first, last
 	}

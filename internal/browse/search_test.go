@@ -72,7 +72,8 @@ func TestSearch(t *testing.T) {
 					found = append(found, m.MessageID)
 				}
 				looked += searched.Messages
-				if after = page.Next; searched.Until.IsZero() != (after.Message == 0) {
+				after = page.Next
+				if searched.Until.IsZero() != (after.Message == 0) {
 					t.Errorf("%s by %d: searched until %s, and goes on after %d", test.name, limit, searched.Until,
 						after.Message)
 				}

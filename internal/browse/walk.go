@@ -63,7 +63,7 @@ func chooseScanPath(f inbox.Filter, keyed bool) scanPath {
 // has stopped, so the scan needs at most twice the steps of the better one.
 func scanPaths(f inbox.Filter, via scanPath, keyed bool) []scanPath {
 	switch {
-	case f.HandlerID == 0 || keyed || via == byStatus && statusIndexHasHandler(f):
+	case f.HandlerID == 0 || keyed || (via == byStatus && statusIndexHasHandler(f)):
 		return []scanPath{via}
 	case via == byNumber && f.SourceID == 0 && f.DeliveredFrom.IsZero():
 		return []scanPath{byHandler}
@@ -93,7 +93,8 @@ func Walk(
 	ctx context.Context, pool pg.Pool, f inbox.Filter, first, before int64, want int,
 	take func(*inbox.MessageState) bool,
 ) (next int64, err error) {
-	db, walked := NewDB(pool), 0
+	db := NewDB(pool)
+	walked := 0
 	started := time.Now()
 	err = db.steps(ctx, f, first, before, want, func(
 		messages []*inbox.MessageState, rest int64, looked int, lastPath bool,
@@ -109,7 +110,7 @@ func Walk(
 		}
 		next = rest
 		walked += looked
-		return !lastPath || walked < maxWalked && time.Since(started) < walkTime, nil
+		return !lastPath || (walked < maxWalked && time.Since(started) < walkTime), nil
 	})
 	return next, err
 }
@@ -130,7 +131,7 @@ func (db *DB) steps(
 	via := chooseScanPath(f, keyed)
 	if f.MessageType == "" && f.Status == "" && f.HandlerID == 0 && f.ErrorClass == "" && f.ResponseStatus == 0 &&
 		f.Job == 0 && f.Tenant == "" && f.DeliveredTo.IsZero() &&
-		(f.Within == nil || f.Within.Handlers == nil && !keyed) {
+		(f.Within == nil || (f.Within.Handlers == nil && !keyed)) {
 		w.step = want
 	}
 	var pivot int64
@@ -148,9 +149,9 @@ func (db *DB) steps(
 			return err
 		}
 		messages = slices.DeleteFunc(messages, func(m *inbox.MessageState) bool {
-			return f.MessageType != "" && !inbox.Match(f.MessageType, m.MessageType) ||
-				f.Tenant != "" && f.Tenant != m.Tenant ||
-				!f.Within.Source(m.SourceID) || f.NoNotices && m.Source == inbox.OwnSource
+			return (f.MessageType != "" && !inbox.Match(f.MessageType, m.MessageType)) ||
+				(f.Tenant != "" && f.Tenant != m.Tenant) ||
+				!f.Within.Source(m.SourceID) || (f.NoNotices && m.Source == inbox.OwnSource)
 		})
 		if more, err := each(messages, rest, looked, turn == len(paths)-1); err != nil || !more || rest == 0 {
 			return err
@@ -384,7 +385,8 @@ func (db *DB) readCandidates(ctx context.Context, w walkArgs, candidates []candi
 	if w.from.Before(first) {
 		w.from = first
 	}
-	if last = last.Add(time.Microsecond); w.to.IsZero() || w.to.After(last) {
+	last = last.Add(time.Microsecond)
+	if w.to.IsZero() || w.to.After(last) {
 		w.to = last
 	}
 	w.step = len(w.ids)

@@ -43,9 +43,11 @@ func (db *DB) stepAround(
 	switch {
 	case pivot <= max(w.first, 1) || pivot >= w.before:
 	case w.up:
-		w.before, crossing = pivot, pivot-1
+		w.before = pivot
+		crossing = pivot - 1
 	default:
-		w.first, crossing = pivot, pivot
+		w.first = pivot
+		crossing = pivot
 	}
 	if pivot == 0 || w.before > pivot {
 		messages, rest, looked, err = db.step(ctx, via, w, f)

@@ -73,7 +73,8 @@ func (db *DB) stepByLaterEvent(
 		}
 	}
 	// A message is received before any of its events, so this prunes the partitions of later days.
-	if last = last.Add(pg.LedgerSlack); w.to.IsZero() || w.to.After(last) {
+	last = last.Add(pg.LedgerSlack)
+	if w.to.IsZero() || w.to.After(last) {
 		w.to = last
 	}
 	w.step = len(w.ids)

@@ -64,7 +64,8 @@ func (db *DB) stepHandler(
 		if err != nil {
 			return nil, 0, 0, err
 		}
-		found, looked = append(found, more...), looked+cost
+		found = append(found, more...)
+		looked = looked + cost
 		if full != 0 {
 			rest = full
 			break
@@ -85,13 +86,16 @@ func (db *DB) nextWindow(ctx context.Context, w walkArgs, size int64) (window wa
 	var lowest, highest int64
 	args := pgx.StrictNamedArgs{"first": w.first, "before": w.before}
 	err = db.pool.QueryRow(ctx, storedRange, pg.Planned, args).Scan(&lowest, &highest)
-	w.first, w.before = lowest, highest+1
+	w.first = lowest
+	w.before = highest + 1
 	switch {
 	case highest-lowest < size:
 	case w.up:
-		w.before, rest = lowest+size, lowest+size-1
+		w.before = lowest + size
+		rest = lowest + size - 1
 	default:
-		w.first, rest = w.before-size, w.before-size
+		w.first = w.before - size
+		rest = w.before - size
 	}
 	return w, rest, err
 }

@@ -123,7 +123,8 @@ FROM generate_series(1, 2200) AS n`)
 		filter := inbox.Filter{HandlerID: handlers[round%len(handlers)], Status: status[0], Also: status[1:]}
 		list := listDeliveries
 		if round%2 == 0 {
-			list, filter.OldestFirst = listMessages, round%4 == 0
+			list = listMessages
+			filter.OldestFirst = round%4 == 0
 		}
 		for _, add := range []func(){
 			func() { filter.SourceID = second },
@@ -197,7 +198,8 @@ func readPages(
 		cursors[after] = len(all)
 		var items []string
 		items, after = list(t, f, filter, after, limit)
-		if all = append(all, items...); after.Message == 0 {
+		all = append(all, items...)
+		if after.Message == 0 {
 			return all, cursors
 		}
 	}

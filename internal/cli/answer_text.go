@@ -23,7 +23,8 @@ func AnswerText(answer string) string {
 		return answer
 	}
 	page := invisible.ReplaceAllString(answer, " ")
-	title, body := withoutTags(pageTitle.FindString(page)), withoutTags(pageTitle.ReplaceAllString(page, " "))
+	title := withoutTags(pageTitle.FindString(page))
+	body := withoutTags(pageTitle.ReplaceAllString(page, " "))
 	if body != "" && !strings.HasPrefix(body, title) {
 		return title + ": " + body
 	}

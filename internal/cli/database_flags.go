@@ -24,7 +24,8 @@ type PasswordFlags struct {
 // WithDatabasePassword returns a context in which the database is opened with the password of PasswordFlags. settings
 // returns the value of a flag.
 func WithDatabasePassword(ctx context.Context, settings func(flag string) string) (context.Context, error) {
-	file, command := settings("database-password-file"), settings("database-password-command")
+	file := settings("database-password-file")
+	command := settings("database-password-command")
 	switch {
 	case settings("database-url") == "": // inboxd dev has a private server
 	case file != "" && command != "":

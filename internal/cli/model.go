@@ -33,7 +33,7 @@ func FindFlag(node *kong.Node, name string) *kong.Flag {
 	for _, group := range node.AllFlags(false) {
 		for _, flag := range group {
 			if name == "--"+flag.Name || slices.Contains(flag.Aliases, strings.TrimPrefix(name, "--")) ||
-				flag.Short != 0 && name == "-"+string(flag.Short) {
+				(flag.Short != 0 && name == "-"+string(flag.Short)) {
 				return flag
 			}
 		}

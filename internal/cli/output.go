@@ -21,7 +21,8 @@ type PrintFlags struct {
 
 // ApplyOutputFlag treats -o json as --json. The root has that flag, so every command with --json has both.
 func ApplyOutputFlag(node *kong.Node) error {
-	output, asJSON := FindFlag(node, "--output"), FindFlag(node, "--json")
+	output := FindFlag(node, "--output")
+	asJSON := FindFlag(node, "--json")
 	switch format := strings.TrimPrefix(output.Target.String(), "="); {
 	case format == "":
 	case format != "json":
@@ -81,7 +82,8 @@ func Collect[T any](
 		return found, errors.New("--limit must be 1 or more")
 	}
 	var cursor *string
-	started, shown := time.Now(), false
+	started := time.Now()
+	shown := false
 	defer func() {
 		if shown {
 			fmt.Fprint(c.Err, "\r\x1b[K")
@@ -101,7 +103,8 @@ func Collect[T any](
 			break
 		}
 		cursor = next
-		if shown = shown || time.Since(started) > progressDelay && IsTerminal(c.Err); shown {
+		shown = shown || (time.Since(started) > progressDelay && IsTerminal(c.Err))
+		if shown {
 			fmt.Fprintf(c.Err, "\rSearching older entries: %s elapsed, %d found",
 				time.Since(started).Round(time.Second), len(found.Items))
 		}

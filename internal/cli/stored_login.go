@@ -187,7 +187,8 @@ func (c *IO) UseStoredLogin(k *kong.Context) error {
 	if !ok {
 		return nil
 	}
-	flags, token := command.connection(), FindFlag(node, "--token")
+	flags := command.connection()
+	token := FindFlag(node, "--token")
 	flags.Typed = typedFlags(k)
 	if _, hasDatabase := flags.Typed["database-url"]; hasDatabase && node.Name == "send" {
 		return nil // it doesn't use the API
@@ -230,7 +231,7 @@ var devDatabaseCommands = []string{"tokens", "secrets", "archive", "migrate", "c
 func (c *IO) DevDatabase(k *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	node := Selected(k)
 	command, _, _ := strings.Cut(node.Path(), " ")
-	if flag.Name != "database-url" && flag.Name != "secret-keys-file" || !slices.Contains(devDatabaseCommands, command) {
+	if (flag.Name != "database-url" && flag.Name != "secret-keys-file") || !slices.Contains(devDatabaseCommands, command) {
 		return nil, nil
 	}
 	typed := typedFlags(k)

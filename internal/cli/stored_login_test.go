@@ -10,7 +10,8 @@ import (
 func TestLoginHint(t *testing.T) {
 	t.Parallel()
 	login := &StoredLogin{}
-	login.Name, login.URL = "work", "http://127.0.0.1:8081"
+	login.Name = "work"
+	login.URL = "http://127.0.0.1:8081"
 	for failed, want := range map[string]string{
 		"http://127.0.0.1:8081/api/v1/sources": "\nThe URL comes from profile work (http://127.0.0.1:8081).",
 		"https://127.0.0.1:8443/in/shop":       "",

@@ -100,7 +100,8 @@ func Counted[N int | int64](n N, one, many string) string {
 
 // DidYouMean returns a line that suggests the name closest to word, or "" if no name is close.
 func DidYouMean(word string, names []string) string {
-	best, least := "", max(1, utf8.RuneCountInString(word)/3)+1
+	best := ""
+	least := max(1, utf8.RuneCountInString(word)/3) + 1
 	for _, name := range names {
 		if strings.EqualFold(word, name) && word != name {
 			best, least = name, 0

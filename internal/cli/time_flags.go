@@ -109,7 +109,7 @@ func parseTime(text string, now time.Time, ahead bool) (time.Time, error) {
 		return time.Time{}, fmt.Errorf("%q: a date must begin with the year: use %s", text, dates)
 	}
 	match := clockPattern.FindStringSubmatch(text)
-	if match == nil || match[1] == "" && match[2] == "" || match[2] != "" && match[3] == "" && match[5] == "" {
+	if match == nil || (match[1] == "" && match[2] == "") || (match[2] != "" && match[3] == "" && match[5] == "") {
 		return time.Time{}, fmt.Errorf("%q is not a time: use a form such as 14:00, 'yesterday 18:00', '2026-12-20 19:00', "+
 			"2026-12-20, 2h or 2026-12-20T19:00:00Z", text)
 	}
@@ -162,7 +162,9 @@ func parseSpan(text string, now time.Time, ahead bool) (time.Time, bool) {
 		if match[2] == "w" {
 			n *= 7
 		}
-		if now, text = now.AddDate(0, 0, sign*n), match[3]; text == "" {
+		now = now.AddDate(0, 0, sign*n)
+		text = match[3]
+		if text == "" {
 			return now, true
 		}
 	}

@@ -39,7 +39,8 @@ func (s *Safeguards) MarkAccepted(ctx context.Context, found []Missing) error {
 	}
 	for i := range found {
 		if m := &found[i]; accepted[key{m.Kind, m.Subject}] {
-			m.Severity, m.Problem = inbox.SeverityNote, m.Problem+" This was accepted."
+			m.Severity = inbox.SeverityNote
+			m.Problem = m.Problem + " This was accepted."
 		}
 	}
 	return nil

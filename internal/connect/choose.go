@@ -138,7 +138,8 @@ func variant(p *providers.Provider, v providers.Variant, lookupKeys []string) []
 		c.Reason = "The sheet recommends it."
 	}
 	if corrected := newestWithoutParents(p, v); corrected.Name != v.Name {
-		c.flags, c.advisedVariant = "--variant "+corrected.Name, corrected.Name
+		c.flags = "--variant " + corrected.Name
+		c.advisedVariant = corrected.Name
 		if len(lookupKeys) > 0 && len(outdatedKeys(v, corrected)) > 0 {
 			c.flags = variantFlags(lookupKeys, v, corrected)
 		}

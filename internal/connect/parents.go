@@ -54,11 +54,12 @@ func (s *Safeguards) SuggestParents(
 		if catalog.OwnKey(source) != nil {
 			for _, h := range ordered {
 				if passesSlowly(h) && mayChange(h) && !noted[h.ID] {
-					notes, noted[h.ID] = append(notes, passAfterNote(h, source)), true
+					notes = append(notes, passAfterNote(h, source))
+					noted[h.ID] = true
 				}
 			}
 		}
-		wouldWait := func(h *inbox.Handler) bool { return !h.PassRejected || passesSlowly(h) && !mayChange(h) }
+		wouldWait := func(h *inbox.Handler) bool { return !h.PassRejected || (passesSlowly(h) && !mayChange(h)) }
 		flags := flagsForParents(catalog, source, handlers)
 		if flags == "" || slices.ContainsFunc(ordered, wouldWait) {
 			continue
@@ -121,7 +122,8 @@ func flagsForParents(catalog *providers.Catalog, source *inbox.Source, handlers 
 	}
 	next, _ := p.Variant(newest(p, v.Name))
 	after := *source
-	if after.Variant = next.Name; catalog.OwnKey(&after) == nil || changesBody(catalog, source, next.Name, handlers) {
+	after.Variant = next.Name
+	if catalog.OwnKey(&after) == nil || changesBody(catalog, source, next.Name, handlers) {
 		return ""
 	}
 	// A lookup finds a message by its ordering key. A child loses that, so the variant suggests a lookup key for it.

@@ -39,7 +39,7 @@ func TestConfigWithFixedValues(t *testing.T) {
 		source := apple(test.given)
 		connect.ExpandConfig(catalog, source)
 		err := connect.CheckConfig(catalog, test.before, source)
-		if (err != nil) != (test.want == "") || err == nil && string(source.Settings) != string(apple(test.want).Settings) {
+		if (err != nil) != (test.want == "") || (err == nil && string(source.Settings) != string(apple(test.want).Settings)) {
 			t.Errorf("%s: the settings are %s with the error %v, want %s", name, source.Settings, err, test.want)
 		}
 		if got := catalog.Warnings(source); strings.Contains(fmt.Sprint(got), "never sends") != test.warned {

@@ -39,7 +39,7 @@ type history struct {
 // silentAfter returns a time that the source's provider is unlikely to stay silent for, or 0 if the history is too
 // short. cut means that the source has older messages too.
 func (h history) silentAfter(cut bool) time.Duration {
-	if h.Messages < 10 || h.Span < day && !cut {
+	if h.Messages < 10 || (h.Span < day && !cut) {
 		return 0
 	}
 	after := (2 * h.LongestPause).Truncate(time.Hour) + time.Hour

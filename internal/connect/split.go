@@ -15,7 +15,7 @@ import (
 // readersOfBody returns the source's handlers that get or filter a message's body as it is stored.
 func readersOfBody(source *inbox.Source, handlers []*inbox.Handler) []*inbox.Handler {
 	return slices.DeleteFunc(slices.Clone(handlers), func(h *inbox.Handler) bool {
-		return !h.SubscribesTo(source.Name) || h.AsProvider && h.Expression == ""
+		return !h.SubscribesTo(source.Name) || (h.AsProvider && h.Expression == "")
 	})
 }
 
@@ -50,7 +50,8 @@ func SplitWarnings(
 		form = "each item of a request as a message, instead of the whole request"
 	}
 	if handlers, err := list(); err == nil { // the change is stored, so it needs its warning even without names
-		if whom = nameHandlers(readersOfBody(after, handlers), maySee); whom == "" {
+		whom = nameHandlers(readersOfBody(after, handlers), maySee)
+		if whom == "" {
 			return nil
 		}
 	}
@@ -67,7 +68,8 @@ func nameHandlers(handlers []*inbox.Handler, maySee func(handler int64) bool) st
 			names = append(names, h.Name)
 		}
 	}
-	if slices.Sort(names); len(names) == 1 {
+	slices.Sort(names)
+	if len(names) == 1 {
 		parts = []string{"the handler " + names[0]}
 	} else if len(names) > 1 {
 		parts = []string{"the handlers " + strings.Join(names, ", ")}

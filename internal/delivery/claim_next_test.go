@@ -14,7 +14,8 @@ func TestTheNextClaimSurvivesARetry(t *testing.T) {
 	f.KeepOrder(t, inbox.WhenParkedSkip)
 	f.MustInsert(t, f.Ordered("first", "a"), f.Ordered("second", "a"), f.Ordered("stale", "b"))
 	claims := f.MustClaim(t, 10)
-	done, stale := storetest.Done(claims[0]), storetest.Done(claims[1])
+	done := storetest.Done(claims[0])
+	stale := storetest.Done(claims[1])
 	done.Next = &inbox.Hold{Owner: storetest.Owner, Token: inbox.Token{1}, Lease: storetest.Lease}
 	stale.Token = inbox.Token{2}
 	f.Exec(t, `

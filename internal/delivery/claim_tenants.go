@@ -165,7 +165,8 @@ func queryByIndex[T any](
 // inTurn sorts tenants so that they begin with the next turn.
 func (s *Store) inTurn(handler int64, all []string, free int) []string {
 	slices.Sort(all)
-	if all = slices.Compact(all); len(all) == 0 {
+	all = slices.Compact(all)
+	if len(all) == 0 {
 		return nil
 	}
 	at, _ := slices.BinarySearch(all, s.tenantTurns.next(handler))
@@ -191,7 +192,8 @@ func (s *Store) walkTenants(ctx context.Context, w *inbox.Want) (ready []string,
 			if slices.Contains(ready, t.Tenant) { // it has come full circle
 				return ready, nil
 			}
-			if s.tenantTurns.passed(w.HandlerID, t.Tenant); t.Ready {
+			s.tenantTurns.passed(w.HandlerID, t.Tenant)
+			if t.Ready {
 				ready = append(ready, t.Tenant)
 			}
 			if t.StepEnds {

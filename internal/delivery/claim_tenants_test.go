@@ -78,7 +78,8 @@ func TestTenantRate(t *testing.T) {
 			if err != nil || len(waiting) != 1 || waiting[0].Tenant != "loud" || waiting[0].Deliveries.N != int64(burst-13) {
 				t.Errorf("the tenants that wait are %+v, %v", waiting, err)
 			}
-			h, stranger := &inbox.Handler{ID: f.HandlerID}, &inbox.Reach{Sources: []int64{}}
+			h := &inbox.Handler{ID: f.HandlerID}
+			stranger := &inbox.Reach{Sources: []int64{}}
 			if seen, err := store.ListWaiting(t.Context(), stranger, h.ID, 10); err != nil || len(seen) > 0 {
 				t.Errorf("another team sees the tenants %+v, %v", seen, err)
 			}

@@ -79,7 +79,8 @@ func TestBacklogAfterVacuumOfNothing(t *testing.T) {
 	f.Exec(t, `VACUUM (TRUNCATE false) delivery`)
 	for _, id := range []string{"second", "third"} {
 		m := f.NewMessage(id)
-		m.OrderingKey, m.Routes[0].InOrder = "cart", true
+		m.OrderingKey = "cart"
+		m.Routes[0].InOrder = true
 		f.MustInsert(t, m)
 	}
 	f.Exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)

@@ -57,7 +57,8 @@ func TestStoppedKeepsOrder(t *testing.T) {
 		f.CheckClean(t)
 		seq := f.Value(t, `SELECT claim_seq FROM delivery WHERE id = $1`, id)
 		_, err := f.Retry(t.Context(), storetest.Operator, inbox.DeliveryID{Message: id, Handler: f.HandlerID}, seq)
-		if got[2] = f.LaneStatuses(t, "a"); got != want || err != nil {
+		got[2] = f.LaneStatuses(t, "a")
+		if got != want || err != nil {
 			t.Errorf("%s: as the first, as the second and after a retry: %q, %v, want %q", parked, got, err, want)
 		}
 	}

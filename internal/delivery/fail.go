@@ -63,7 +63,7 @@ WITH result AS (
 SELECT id, handler_id, status FROM moved`
 
 func mayPark(r inbox.Result) bool {
-	return r.Verdict == inbox.VerdictPermanent || r.Verdict == inbox.VerdictRetry && r.RetryCount >= r.MaxRetryCount
+	return r.Verdict == inbox.VerdictPermanent || (r.Verdict == inbox.VerdictRetry && r.RetryCount >= r.MaxRetryCount)
 }
 
 func attemptArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {

@@ -55,12 +55,14 @@ func BlockedKeys(
 		)
 		err := row.Scan(&k.SourceID, &k.OrderingKey, &more, &k.Source,
 			&head, &k.ClaimSeq, &k.Status, &received, &due, &k.LastError, &k.Waiting.N)
-		if looked++; more || looked == limit {
+		looked++
+		if more || looked == limit {
 			next = k.Lane
 		}
 		if err == nil && head != nil {
 			k.Head, k.ReceivedAt, k.NextRetryTime = *head, *received, pg.OrZero(due)
-			k.OrderingKey, k.Waiting.AtLeast = pg.WithoutTenant(k.OrderingKey), k.Waiting.N == blockedCount
+			k.OrderingKey = pg.WithoutTenant(k.OrderingKey)
+			k.Waiting.AtLeast = k.Waiting.N == blockedCount
 			keys = append(keys, k)
 		}
 		return struct{}{}, err

@@ -117,7 +117,8 @@ func TestInsertStartsLanesConcurrently(t *testing.T) {
 	drain()
 	total := 0
 	for key, numbers := range seen {
-		if total += len(numbers); !slices.IsSorted(numbers) {
+		total += len(numbers)
+		if !slices.IsSorted(numbers) {
 			t.Errorf("%s was delivered in the order %v", key, numbers)
 		}
 	}

@@ -70,8 +70,11 @@ func (s *Store) Overtaken(
 		return nil, fmt.Errorf("check for late arrivals: %w", pg.MapError(err))
 	}
 	args := pgx.StrictNamedArgs{"tenants": pg.Column(claims, func(c *inbox.Claim) string { return tenants[c.Message] })}
-	ids, handlers, sources := make([]int64, len(claims)), make([]int64, len(claims)), make([]int64, len(claims))
-	keys, times := make([]string, len(claims)), make([]time.Time, len(claims))
+	ids := make([]int64, len(claims))
+	handlers := make([]int64, len(claims))
+	sources := make([]int64, len(claims))
+	keys := make([]string, len(claims))
+	times := make([]time.Time, len(claims))
 	for i, c := range claims {
 		ids[i], handlers[i], sources[i] = c.Message, c.Handler, c.SourceID
 		keys[i], times[i] = events[i].Key, events[i].EventTime

@@ -55,7 +55,8 @@ func TestLateArrivals(t *testing.T) {
 	f.MustRecord(t, inOrder(claims[1], "cart 1", storetest.Hour(10)))
 	by := inbox.Overtaken{By: claims[1].Message}
 	other, elsewhere := claims[0], claims[0]
-	other.SourceID, elsewhere.Handler = f.SourceID+1, f.HandlerID+1
+	other.SourceID = f.SourceID + 1
+	elsewhere.Handler = f.HandlerID + 1
 	for _, test := range []struct {
 		name  string
 		claim inbox.Claim

@@ -22,7 +22,8 @@ func (s *Store) withOwnKeys(
 	readers := make(map[int64]func(*inbox.Message) string)
 	for _, c := range claims {
 		if read := s.Keys.Of(c.SourceID).OwnKey; read != nil && readers[c.Message] == nil {
-			wanted, readers[c.Message] = append(wanted, c), read
+			wanted = append(wanted, c)
+			readers[c.Message] = read
 		}
 	}
 	if len(wanted) == 0 {

@@ -16,7 +16,7 @@ type modelObject struct {
 
 // objectOf returns the zero object if latest_only doesn't apply.
 func objectOf(message *modelMessage, h *modelHandler) modelObject {
-	if !h.latestOnly || message.orderKey == "" || message.messageType != "all" && message.messageType != h.name {
+	if !h.latestOnly || message.orderKey == "" || (message.messageType != "all" && message.messageType != h.name) {
 		return modelObject{}
 	}
 	return modelObject{h, message.messageType, message.orderKey, message.hour > 0}
@@ -25,20 +25,20 @@ func objectOf(message *modelMessage, h *modelHandler) modelObject {
 func (d *modelDelivery) object() modelObject { return objectOf(d.message, d.handler) }
 
 func (d *modelDelivery) olderThan(o *modelDelivery) bool {
-	return o != nil && (d.message.hour < o.message.hour || d.message.hour == 0 && d.message.id < o.message.id)
+	return o != nil && (d.message.hour < o.message.hour || (d.message.hour == 0 && d.message.id < o.message.id))
 }
 
 // live returns the deliveries of an object that the rules compare.
 func (m *model) live(o modelObject) []*modelDelivery {
 	return m.filter(func(d *modelDelivery) bool {
 		return o.handler != nil && d.object() == o &&
-			(d.is(inbox.Pending, inbox.Failed, inbox.Processing) || d.is(inbox.Waiting) && !d.requested)
+			(d.is(inbox.Pending, inbox.Failed, inbox.Processing) || (d.is(inbox.Waiting) && !d.requested))
 	})
 }
 
 func (m *model) newestAccepted(o modelObject) (newest *modelDelivery) {
 	for _, d := range m.filter(func(d *modelDelivery) bool { return d.accepted && d.object() == o }) {
-		if newest == nil || newest.olderThan(d) || !d.olderThan(newest) && d.message.id > newest.message.id {
+		if newest == nil || newest.olderThan(d) || (!d.olderThan(newest) && d.message.id > newest.message.id) {
 			newest = d
 		}
 	}
@@ -81,13 +81,16 @@ func (m *model) settleOne(o modelObject, dues map[*modelDelivery]int) {
 	place, notBefore := modelLater, modelLater
 	for _, d := range live {
 		if d.isFresh() {
-			if notBefore = min(notBefore, d.notBefore); d.is(inbox.Pending) {
+			notBefore = min(notBefore, d.notBefore)
+			if d.is(inbox.Pending) {
 				place = min(place, d.due)
 			}
 		}
-		if !d.requested && !d.is(inbox.Processing) && (d.olderThan(m.newestAccepted(o)) || d.isFresh() && isOutdated(d)) {
+		if !d.requested && !d.is(inbox.Processing) && (d.olderThan(m.newestAccepted(o)) || (d.isFresh() && isOutdated(d))) {
 			m.seen["supersede"]++
-			d.status, d.succeeded, d.retries = inbox.Discarded, true, max(d.retries-1, 0)
+			d.status = inbox.Discarded
+			d.succeeded = true
+			d.retries = max(d.retries-1, 0)
 		}
 	}
 	olderIsActive := slices.ContainsFunc(live, func(d *modelDelivery) bool {
@@ -116,12 +119,14 @@ func (m *model) settleClaims(ended []*modelClaim) {
 	m.advanceLanes()
 	for _, c := range ended {
 		d, o := c.delivery, c.delivery.object()
-		if objects = append(objects, o); o.handler == nil || c.released {
+		objects = append(objects, o)
+		if o.handler == nil || c.released {
 			continue
 		}
-		accepted, live := m.newestAccepted(o), m.live(o)
+		accepted := m.newestAccepted(o)
+		live := m.live(o)
 		corrects := func(l *modelDelivery) bool { return !l.olderThan(accepted) }
-		if (d.olderThan(accepted) || d.is(inbox.Done) && c.overlapped) && !slices.ContainsFunc(live, corrects) {
+		if (d.olderThan(accepted) || (d.is(inbox.Done) && c.overlapped)) && !slices.ContainsFunc(live, corrects) {
 			repeat = append(repeat, accepted)
 		}
 		for _, newer := range live {
@@ -136,7 +141,8 @@ func (m *model) settleClaims(ended []*modelClaim) {
 	for _, d := range repeat {
 		if d.status.Finished() {
 			m.seen["repeat newest"]++
-			d.replayNo, d.requested = d.replayNo+1, false
+			d.replayNo = d.replayNo + 1
+			d.requested = false
 			m.enqueue(d)
 			m.stepBackUntried(d)
 			m.settle(d.object())
@@ -155,7 +161,8 @@ func (m *model) endDelay(d *modelDelivery) bool {
 		isAhead := d.inLane() && o.handler == d.handler && o.message.orderKey == d.message.orderKey &&
 			o.message.id < d.message.id
 		if (o == d || isAhead) && o.notBefore > m.now {
-			o.notBefore, o.due = m.now, min(o.due, m.now)
+			o.notBefore = m.now
+			o.due = min(o.due, m.now)
 		}
 	}
 	return true

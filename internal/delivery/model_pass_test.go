@@ -37,7 +37,8 @@ func (m *model) waitingWith(d *modelDelivery) []*modelDelivery {
 func (m *model) endProbe(d *modelDelivery) {
 	if d.probe {
 		m.seen["end probe"]++
-		d.status, d.probe = inbox.Waiting, false
+		d.status = inbox.Waiting
+		d.probe = false
 	}
 }
 
@@ -81,10 +82,11 @@ func (r *modelRun) followRules(t *rapid.T) {
 		if !d.is(inbox.ManualRequired) { // a parked delivery stays passed, even if its lane forgets that or ends
 			d.passed = c.IsPassed
 		}
-		if d.hasType = c.HasType; !d.is(movable...) || !slices.Contains(movable, c.Status) {
+		d.hasType = c.HasType
+		if !d.is(movable...) || !slices.Contains(movable, c.Status) {
 			continue // endStep reports a difference
 		}
-		if c.Status != inbox.Waiting && (d.is(inbox.Waiting) || c.Probe && !d.probe) {
+		if c.Status != inbox.Waiting && (d.is(inbox.Waiting) || (c.Probe && !d.probe)) {
 			heads = append(heads, d)
 		}
 		r.follow(t, d, c)
@@ -116,7 +118,10 @@ func (r *modelRun) follow(t *rapid.T, d *modelDelivery, c modelChoice) {
 	case !c.Due:
 		d.due = modelLater
 	}
-	d.status, d.early, d.probe, d.resume = c.Status, c.Early, c.Probe, r.now
+	d.status = c.Status
+	d.early = c.Early
+	d.probe = c.Probe
+	d.resume = r.now
 	if c.Later {
 		d.resume = modelLater
 	}

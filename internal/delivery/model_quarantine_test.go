@@ -22,9 +22,11 @@ func (m *model) stepBack(accepted []*modelMessage) {
 		}
 		m.seen["step back, "+string(d.status)]++
 		if d.is(inbox.Failed) && !d.early {
-			d.early, d.resume = true, d.due
+			d.early = true
+			d.resume = d.due
 		}
-		d.status, d.probe = inbox.Waiting, false
+		d.status = inbox.Waiting
+		d.probe = false
 	}
 }
 
@@ -35,7 +37,8 @@ func (m *model) stepBackUntried(changed *modelDelivery) {
 		untriedAhead := func(o *modelDelivery) bool { return byNumber(o, d) < 0 && !o.hasFailed }
 		if inSameLane && slices.ContainsFunc(m.waitingWith(d), untriedAhead) {
 			m.seen["step back, untried"]++
-			d.status, d.probe = inbox.Waiting, false
+			d.status = inbox.Waiting
+			d.probe = false
 		}
 	}
 }

@@ -30,7 +30,8 @@ func TestModel(t *testing.T) {
 		checks, steps = "75", "90" // rapid then runs a fifth and a half of these
 	}
 	for name, value := range map[string]string{"seed": "1", "checks": checks, "steps": steps, "nofailfile": "true"} {
-		if name = "rapid." + name; !given[name] {
+		name = "rapid." + name
+		if !given[name] {
 			if err := flag.Lookup(name).Value.Set(value); err != nil {
 				t.Fatal(err)
 			}
@@ -95,7 +96,8 @@ FOR EACH ROW WHEN (NEW.message_id = 'crash') EXECUTE FUNCTION crash()`)
 	if err := db.DeleteHandler(t.Context(), modelOperator, "books"); err != nil {
 		t.Fatal(err)
 	}
-	snapshots, seen := db.Snapshots(), make(map[string]int)
+	snapshots := db.Snapshots()
+	seen := make(map[string]int)
 
 	rapid.Check(t, func(t *rapid.T) {
 		r := &modelRun{db: db, snapshots: snapshots, model: model{owners: map[string]*modelMessage{}, seen: seen}}
@@ -197,7 +199,8 @@ func (r *modelRun) endStep(t *rapid.T) {
 		}
 	}
 	for _, d := range r.deliveries {
-		if want = append(want, d.String()+" "+r.describe(d)); d.holdsLane() {
+		want = append(want, d.String()+" "+r.describe(d))
+		if d.holdsLane() {
 			want = append(want, fmt.Sprintf("lane %s of %s spaced=%t", d.message.orderKey, d.handler.name, r.spaced[d.lane()]))
 		}
 	}
@@ -205,7 +208,8 @@ func (r *modelRun) endStep(t *rapid.T) {
 	got, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	r.must(t, err)
 	slices.Sort(got)
-	if slices.Sort(want); !slices.Equal(got, want) {
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
 		failModel(t, "only PostgreSQL has %q\nonly the model has %q", linesNotIn(got, want), linesNotIn(want, got))
 	}
 }

@@ -123,7 +123,8 @@ func (r *modelRun) receive(t *rapid.T) {
 			c.Token = route.Hold.Token
 			transition := "claim on insert"
 			if route.InOrder {
-				c.OrderingKey, transition = m.OrderingKey, "claim on insert in a lane"
+				c.OrderingKey = m.OrderingKey
+				transition = "claim on insert in a lane"
 			}
 			r.seen[transition]++
 			r.hold(t, c)
@@ -153,7 +154,8 @@ func (r *modelRun) drawMessage(t *rapid.T, batch []*modelMessage, likelyTypes ..
 // receiveStored gives the model the messages that PostgreSQL has stored. Both must find the same duplicates.
 func (r *modelRun) receiveStored(t *rapid.T, messages []*modelMessage, stored []inbox.Stored) {
 	for i, message := range messages {
-		message.id, message.undelivered = stored[i].ID, ""
+		message.id = stored[i].ID
+		message.undelivered = ""
 		if isNew := r.model.receive(message); isNew == stored[i].Duplicate {
 			failModel(t, "%s was stored as %+v; the model says that it is new: %t", message.name, stored[i], isNew)
 		}
@@ -175,7 +177,8 @@ func (r *modelRun) insert(
 	t *rapid.T, messages []*modelMessage, holds []bool,
 ) ([]inbox.Message, []inbox.Stored, error) {
 	for {
-		snapshot, hold := r.snapshots.Current(), &inbox.Hold{
+		snapshot := r.snapshots.Current()
+		hold := &inbox.Hold{
 			Owner: storetest.Owner, Token: storetest.NewToken(), Lease: modelLease,
 		}
 		batch := r.route(snapshot, messages)
@@ -199,7 +202,9 @@ func (r *modelRun) route(snapshot *inbox.Snapshot, messages []*modelMessage) []i
 	for i, message := range messages {
 		m := &batch[i]
 		*m = r.db.NewMessage(message.name)
-		m.MessageType, m.OrderingKey, m.BizKey = message.messageType, message.orderKey, message.bizKey
+		m.MessageType = message.messageType
+		m.OrderingKey = message.orderKey
+		m.BizKey = message.bizKey
 		if message.hour > 0 {
 			m.EventTime = storetest.Hour(message.hour)
 		}
@@ -263,7 +268,8 @@ func (r *modelRun) report(t *rapid.T) {
 			continue
 		}
 		kind = c.kind()
-		if claims = append(claims, c); c.result == nil {
+		claims = append(claims, c)
+		if c.result == nil {
 			c.result = drawResult(t, c)
 		}
 		r.log("report %s (%s claim, result %d of its batch): %s", c, kind, len(claims), c.result.Error)
@@ -290,7 +296,8 @@ func drawResult(t *rapid.T, held *heldClaim) *inbox.Result {
 	c := held.Claim
 	result := storetest.Failed(c)
 	name := drawFrom(t, "result", "done", "permanent", "retry now", "retry later", "free attempt", "release")
-	switch result.Delay = 0; name {
+	result.Delay = 0
+	switch name {
 	case "done":
 		result = held.done()
 	case "permanent":
@@ -324,8 +331,9 @@ func (r *modelRun) record(t *rapid.T, claims []*heldClaim) {
 		if current {
 			ended = append(ended, c.model)
 		}
-		counts, status := r.model.report(c.model, *c.result), c.model.delivery.status
-		if recorded[i].Stale == counts || current && recorded[i].Status != status {
+		counts := r.model.report(c.model, *c.result)
+		status := c.model.delivery.status
+		if recorded[i].Stale == counts || (current && recorded[i].Status != status) {
 			failModel(t, "Record says of result %d, for %s: %+v; in the model, stale is %t and the delivery is %s",
 				i+1, c, recorded[i], !counts, status)
 		}
@@ -343,7 +351,8 @@ func (r *modelRun) expire(t *rapid.T) {
 		`UPDATE delivery SET lease_until = now() - interval '1 s' WHERE id = $1 AND handler_id = $2`,
 		d.message.id, d.handler.id)
 	r.must(t, err)
-	if d.claim.expired = true; drawRarely(t, "the leader is late") {
+	d.claim.expired = true
+	if drawRarely(t, "the leader is late") {
 		return
 	}
 	if len(r.spaced) > 0 { // the leader would take a prolonged spacing for a wrong clock
@@ -408,7 +417,8 @@ func (r *modelRun) replay(t *rapid.T) {
 	var ids []int64
 	if rapid.Bool().Draw(t, "named") {
 		named = drawFrom(t, "handler", r.handlers...)
-		ids, to = []int64{named.id}, named.name
+		ids = []int64{named.id}
+		to = named.name
 	}
 	r.log("replay %s to %s", message.name, to)
 	_, err := r.db.Replay(t.Context(), modelOperator, message.id, ids)
@@ -436,7 +446,7 @@ var modelOperator = inbox.Actor{Name: "operator"}
 
 // mustAgree checks that an operator's action succeeded if the model allows it, and was a conflict otherwise.
 func (r *modelRun) mustAgree(t *rapid.T, err error, allowed bool) {
-	if allowed && err != nil || !allowed && !errors.Is(err, inbox.ErrConflict) {
+	if (allowed && err != nil) || (!allowed && !errors.Is(err, inbox.ErrConflict)) {
 		failModel(t, "the action returned %v; the model allows it: %t", err, allowed)
 	}
 }

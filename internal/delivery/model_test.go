@@ -108,10 +108,13 @@ func (d *modelDelivery) isFresh() bool { return d.fence == 0 && !d.requested }
 // enqueue makes a delivery due, or lets it wait for advanceLanes.
 func (m *model) enqueue(d *modelDelivery) {
 	d.modelPassing, d.passed = modelPassing{}, d.passed && !d.status.Finished()
-	if d.notBefore = 0; d.handler.delayed && d.isFresh() {
+	d.notBefore = 0
+	if d.handler.delayed && d.isFresh() {
 		d.notBefore = modelLater
 	}
-	d.status, d.due, d.retries = inbox.Pending, max(m.now, d.notBefore), 0
+	d.status = inbox.Pending
+	d.due = max(m.now, d.notBefore)
+	d.retries = 0
 	if d.inLane() {
 		d.status = inbox.Waiting
 	}
@@ -168,19 +171,23 @@ func (m *model) advanceLanes() {
 		}
 		untriedAhead := func(o *modelDelivery) bool { return byNumber(o, d) < 0 && !o.hasFailed }
 		if d.probe && d.is(inbox.Pending) && slices.ContainsFunc(m.waitingWith(d), untriedAhead) {
-			d.status, d.probe = inbox.Waiting, false
+			d.status = inbox.Waiting
+			d.probe = false
 		}
 	}
 	for _, d := range m.filter(func(d *modelDelivery) bool { return d.is(inbox.Waiting) }) {
 		ahead := m.filter(func(o *modelDelivery) bool {
 			return o.handler == d.handler && o.message.orderKey == d.message.orderKey &&
-				(o.holdsLane() || o.is(inbox.Waiting) && o.message.id < d.message.id)
+				(o.holdsLane() || (o.is(inbox.Waiting) && o.message.id < d.message.id))
 		})
 		if len(ahead) == 0 {
 			m.seen["advance"]++
-			d.status, d.due = inbox.Pending, max(m.now, d.notBefore)
+			d.status = inbox.Pending
+			d.due = max(m.now, d.notBefore)
 			if d.early {
-				d.status, d.due, d.early = inbox.Failed, max(m.now, d.resume), false
+				d.status = inbox.Failed
+				d.due = max(m.now, d.resume)
+				d.early = false
 			}
 			d.due = m.afterSpacing(d, d.due)
 		}
@@ -223,16 +230,22 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 		d.stale++
 		return false
 	}
-	c.reported, c.valid, d.claim = true, true, nil
+	c.reported = true
+	c.valid = true
+	d.claim = nil
 	switch r.Verdict {
 	case inbox.VerdictDone:
 		m.seen["finish"]++
 		m.pass(d)
 		m.space(d)
-		d.status, d.succeeded, d.accepted = inbox.Done, true, true
+		d.status = inbox.Done
+		d.succeeded = true
+		d.accepted = true
 	case inbox.VerdictRelease:
 		m.seen["release"]++
-		d.status, d.due, c.released = inbox.Pending, m.now, true
+		d.status = inbox.Pending
+		d.due = m.now
+		c.released = true
 		if d.retries > 0 {
 			d.status = inbox.Failed
 		}
@@ -247,11 +260,12 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) string {
 	d.attempts++
 	d.hasFailed, d.failedAgain, r.Uncounted = true, d.hasFailed, r.Uncounted || d.early
-	if r.Verdict == inbox.VerdictPermanent || d.retries == modelMaxRetries && !r.Uncounted {
+	if r.Verdict == inbox.VerdictPermanent || (d.retries == modelMaxRetries && !r.Uncounted) {
 		d.status = inbox.ManualRequired
 		return parked
 	}
-	d.status, d.due = inbox.Failed, m.now
+	d.status = inbox.Failed
+	d.due = m.now
 	if r.Delay > 0 {
 		d.due = modelLater
 	}
@@ -261,7 +275,8 @@ func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) s
 	if d.early {
 		d.due = max(m.now, d.resume)
 	}
-	d.early, d.resume = d.probe, d.due
+	d.early = d.probe
+	d.resume = d.due
 	m.endProbe(d)
 	return retried
 }
@@ -272,7 +287,8 @@ func (m *model) reclaim() int {
 	expired := m.filter(func(d *modelDelivery) bool { return d.claim != nil && d.claim.expired })
 	var ended []*modelClaim
 	for _, d := range expired {
-		ended, d.claim = append(ended, d.claim), nil
+		ended = append(ended, d.claim)
+		d.claim = nil
 		m.seen[m.fail(d, inbox.Result{Verdict: inbox.VerdictRetry}, "reclaim", "reclaim and park")]++
 	}
 	m.settleClaims(ended)
@@ -282,14 +298,16 @@ func (m *model) reclaim() int {
 func (m *model) endWaits() {
 	clear(m.spaced)
 	for _, d := range m.deliveries {
-		d.due, d.notBefore, d.resume = min(d.due, m.now), min(d.notBefore, m.now), min(d.resume, m.now)
+		d.due = min(d.due, m.now)
+		d.notBefore = min(d.notBefore, m.now)
+		d.resume = min(d.resume, m.now)
 	}
 }
 
 // retry is the transition "retry". Like finish and replay, it returns false if a guard refuses it.
 func (m *model) retry(d *modelDelivery, shownFence int64) bool {
 	shownAsFailed := d.is(inbox.Waiting, inbox.Pending) && d.inLane() && d.hasFailed && d.hasType
-	if !d.is(inbox.ManualRequired, inbox.Failed) && !shownAsFailed || d.fence != shownFence {
+	if (!d.is(inbox.ManualRequired, inbox.Failed) && !shownAsFailed) || d.fence != shownFence {
 		return shownFence == 0 && m.endDelay(d)
 	}
 	m.seen["retry"]++
@@ -304,7 +322,8 @@ func (m *model) finish(d *modelDelivery, shownFence int64, result inbox.Status) 
 		return false
 	}
 	m.seen["discard"]++
-	d.status, d.succeeded = result, d.succeeded || result == inbox.Done
+	d.status = result
+	d.succeeded = d.succeeded || result == inbox.Done
 	keepsKey := func(d *modelDelivery) bool { return d.succeeded || !d.is(inbox.Discarded) }
 	if key := d.message.messageType + "/" + d.message.bizKey; m.owners[key] == d.message &&
 		!slices.ContainsFunc(m.deliveriesOf(d.message), keepsKey) {
@@ -331,7 +350,7 @@ func (m *model) replay(message *modelMessage, named *modelHandler) bool {
 			}
 		}
 	}
-	if len(targets) == 0 || !m.takeKey(message) && message.undelivered != inbox.Duplicate {
+	if len(targets) == 0 || (!m.takeKey(message) && message.undelivered != inbox.Duplicate) {
 		return false
 	}
 	for _, h := range targets {
@@ -343,7 +362,8 @@ func (m *model) replay(message *modelMessage, named *modelHandler) bool {
 		} else {
 			m.seen["replay"]++
 		}
-		d.replayNo, d.requested = d.replayNo+1, true
+		d.replayNo = d.replayNo + 1
+		d.requested = true
 		m.enqueue(d)
 		m.stepBackUntried(d)
 		m.settle(d.object())

@@ -23,7 +23,8 @@ var (
 // and can strand them.
 func TestOnlyThisPackageWrites(t *testing.T) {
 	t.Parallel()
-	module, own := os.DirFS("../.."), 0
+	module := os.DirFS("../..")
+	own := 0
 	err := fs.WalkDir(module, ".", func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() && exempt.MatchString(path) {
 			return fs.SkipDir

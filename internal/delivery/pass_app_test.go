@@ -98,14 +98,16 @@ func (a *passingApp) sample() {
 
 // review is the leader's review, followed by all attempts that are due.
 func (a *passingApp) review() {
-	requests, accepted := a.requests, len(a.accepted)
+	requests := a.requests
+	accepted := len(a.accepted)
 	a.reviewLanes()
 	for claims := a.MustClaim(a.t, 100); len(claims) > 0; claims = a.MustClaim(a.t, 100) {
 		var results []inbox.Result
 		for _, c := range claims {
 			results = append(results, a.answer(c))
 		}
-		if a.MustRecord(a.t, results...); a.requests > 10_000 {
+		a.MustRecord(a.t, results...)
+		if a.requests > 10_000 {
 			a.t.Fatal("the attempts don't end")
 		}
 	}
@@ -126,17 +128,22 @@ func (a *passingApp) answer(c inbox.Claim) inbox.Result {
 	if !c.ProbeUntil.IsZero() && c.ProbeUntil.Before(c.ReceivedAt) { // see expireProbes
 		return storetest.Release(c)
 	}
-	if a.requests++; !c.ProbeUntil.IsZero() {
+	a.requests++
+	if !c.ProbeUntil.IsZero() {
 		a.probes++
 	}
 	name, r := a.names[c.Message], storetest.Failed(c)
 	a.runs[name]++
 	r.Uncounted = a.breakerOpen
-	switch r.Delay = max(a.backoff.Delay(c.RetryCount), a.askedFor); {
+	r.Delay = max(a.backoff.Delay(c.RetryCount), a.askedFor)
+	switch {
 	case a.outage < 0:
-		r.Class, r.ResponseStatus, r.Unreached = inbox.ClassConnection, 0, true
+		r.Class = inbox.ClassConnection
+		r.ResponseStatus = 0
+		r.Unreached = true
 	case a.outage != 0 && !strings.HasSuffix(name, "~"):
-		r.ResponseStatus, r.AskedFor = a.outage, a.askedFor
+		r.ResponseStatus = a.outage
+		r.AskedFor = a.askedFor
 	case a.stale > 0:
 		a.stale--
 	case !strings.ContainsAny(name, "!?"):
@@ -157,7 +164,8 @@ func (a *passingApp) wait(d time.Duration) {
 	const step = 5 * time.Second
 	for range d / step {
 		a.Exec(a.t, ageRows, step)
-		if a.age += step; a.age%retries.SampleEvery == 0 {
+		a.age += step
+		if a.age%retries.SampleEvery == 0 {
 			a.sample()
 		}
 		a.review()

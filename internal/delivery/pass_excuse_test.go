@@ -17,10 +17,12 @@ func TestNothingPassesAnExcusedFailure(t *testing.T) {
 			t.Fatalf("attempt %d has the claims %+v", attempt, claims)
 		}
 		result := storetest.Failed(claims[0])
-		result.Excused, result.AskedFor = true, time.Hour
+		result.Excused = true
+		result.AskedFor = time.Hour
 		a.MustRecord(t, result)
 		a.wait(time.Minute)
-		if a.want(""); a.requests > 0 {
+		a.want("")
+		if a.requests > 0 {
 			t.Fatal("a message was sent before the time that the app has asked for")
 		}
 		a.Exec(t, ageRows, time.Hour)

@@ -42,7 +42,8 @@ func TestARetryDuringASeries(t *testing.T) {
 		for checks := 1; checks <= 2; checks++ {
 			t.Run(fmt.Sprint(name, ", after check ", checks), func(t *testing.T) {
 				a := newPassingApp(t)
-				a.backoff.Base, a.outage = time.Hour, 500
+				a.backoff.Base = time.Hour
+				a.outage = 500
 				a.send("a1 a2")
 				a.wait(time.Minute)
 				a.store("a3")
@@ -70,7 +71,8 @@ func TestAChangeEndsASeries(t *testing.T) {
 	}{"after one check": {1, false}, "after both checks": {2, false}, "during one": {0, true}, "during two": {1, true}} {
 		t.Run(name, func(t *testing.T) {
 			a := newPassingApp(t)
-			a.backoff.Base, a.outage = time.Hour, 500
+			a.backoff.Base = time.Hour
+			a.outage = 500
 			a.send("a1 a2")
 			a.wait(time.Minute)
 			a.store("a3")
@@ -125,7 +127,8 @@ var deliveryStates = []string{
 
 // operatorActions returns everything that an operator can do to a delivery, or to its lane.
 func (a *passingApp) operatorActions() map[string]func(shownDelivery) (any, error) {
-	ctx, by := a.t.Context(), storetest.Operator
+	ctx := a.t.Context()
+	by := storetest.Operator
 	finish := func(result inbox.Status) func(shownDelivery) (any, error) {
 		return func(d shownDelivery) (any, error) { return a.Finish(ctx, by, d.DeliveryID, d.ClaimSeq, result) }
 	}
@@ -168,7 +171,9 @@ func TestEachActionInEachState(t *testing.T) {
 	a := newPassingApp(t)
 	a.backoff.Base = time.Hour
 	a.send("a0")
-	random, actions, missing := rand.New(rand.NewPCG(*firstSeed, 3)), a.operatorActions(), map[string][]string{}
+	random := rand.New(rand.NewPCG(*firstSeed, 3))
+	actions := a.operatorActions()
+	missing := map[string][]string{}
 	for _, state := range deliveryStates {
 		names := slices.Sorted(maps.Keys(actions))
 		random.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
@@ -182,7 +187,8 @@ func TestEachActionInEachState(t *testing.T) {
 			inFlight []inbox.Claim
 			done     []string
 		)
-		if a.outage = 500; round%2 == 1 {
+		a.outage = 500
+		if round%2 == 1 {
 			a.failSeveral()
 		}
 		for range 30 {
@@ -193,7 +199,8 @@ func TestEachActionInEachState(t *testing.T) {
 			if len(shown) > 0 {
 				d := shown[random.IntN(len(shown))]
 				name := missing[d.State][0]
-				if missing[d.State] = missing[d.State][1:]; len(missing[d.State]) == 0 {
+				missing[d.State] = missing[d.State][1:]
+				if len(missing[d.State]) == 0 {
 					delete(missing, d.State)
 				}
 				done = append(done, name+" in "+d.State)
@@ -239,7 +246,8 @@ func (a *passingApp) randomStep(random *rand.Rand, inFlight []inbox.Claim) []inb
 		return inFlight
 	}
 	if len(inFlight) == 0 {
-		if inFlight = a.MustClaim(a.t, 1); len(inFlight) == 0 {
+		inFlight = a.MustClaim(a.t, 1)
+		if len(inFlight) == 0 {
 			a.Exec(a.t, ageRows, time.Duration(1+random.IntN(40))*time.Minute)
 			a.sample()
 		}

@@ -60,7 +60,8 @@ func TestAnOutageBehindPassedMessages(t *testing.T) {
 	}
 	a.send("a3")
 	a.wait(time.Minute)
-	a.outage, a.breakerOpen = 502, true
+	a.outage = 502
+	a.breakerOpen = true
 	a.send("a4")
 	a.Exec(t, `UPDATE delivery SET first_failed_at = now() - interval '1 h' WHERE last_failure = 'down'`)
 	a.outage = 0

@@ -145,7 +145,8 @@ func (f *ruleFacts) scanLanes(rows pgx.Rows) error {
 		l.head, l.passedBy, l.untried, l.rows = head, passedBy, untried, append(l.rows, new(r.complete()))
 		if scanned > 0 {
 			l.found++
-			l.scannedTo, l.scanIsFull = r.ID, scanned == laneScan
+			l.scannedTo = r.ID
+			l.scanIsFull = scanned == laneScan
 		}
 		return nil
 	})
@@ -200,7 +201,8 @@ func (l *storedLane) rules() *retries.Lane {
 // firstBlocking returns a number below which all deliveries have failed and may be passed. complete is false if the
 // read has ended before it found the delivery that blocks the lane.
 func (l *storedLane) firstBlocking() (id int64, complete bool) {
-	id, complete = max(l.untried, l.rows[len(l.rows)-1].ID+1), true
+	id = max(l.untried, l.rows[len(l.rows)-1].ID+1)
+	complete = true
 	if l.scanIsFull || l.found == 2 {
 		id, complete = l.scannedTo+1, false
 	}

@@ -63,7 +63,8 @@ func (r *Reviewer) Task(snapshot func() *inbox.Snapshot, ready func()) periodic.
 		quiet := reviewQuiet
 		for _, h := range snapshot().Handlers {
 			if h.PassRejected && !h.Paused {
-				handlers, quiet = append(handlers, h.ID), min(quiet, h.PassAfter)
+				handlers = append(handlers, h.ID)
+				quiet = min(quiet, h.PassAfter)
 			}
 		}
 		p, err := r.Review(ctx, handlers)
@@ -114,13 +115,15 @@ func (r *Reviewer) reviewDue(ctx context.Context, handler int64, progress *Progr
 		}
 		var c decisions
 		for _, l := range f.lanes {
-			lane, p := l.rules(), retries.Plan{}
+			lane := l.rules()
+			p := retries.Plan{}
 			if l.canPlan() {
 				p = lane.Plan(&f.handlers[handler].Handler, f.now)
 			}
 			c.store(l, lane, p, f.now)
 		}
-		progress.Moved, progress.More = progress.Moved+len(c.moves), progress.More || len(f.lanes) == reviewPage
+		progress.Moved = progress.Moved + len(c.moves)
+		progress.More = progress.More || len(f.lanes) == reviewPage
 		return c.write(ctx, tx)
 	})
 }

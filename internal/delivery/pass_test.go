@@ -56,7 +56,8 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 		a.backoff.Base = time.Hour
 		a.send("a1? b1? c1? d1? e1? f1? -1? -2? -3? -4?")
 		a.requests = 0
-		if a.wait(time.Minute); a.requests > 4 {
+		a.wait(time.Minute)
+		if a.requests > 4 {
 			t.Errorf("one rejected type got %d early attempts in a minute, want at most 4", a.requests)
 		}
 	})
@@ -75,7 +76,8 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 	})
 	t.Run("a message that gets 503 with Retry-After is passed", func(t *testing.T) {
 		a := newPassingApp(t)
-		a.outage, a.askedFor = 503, 5*time.Second
+		a.outage = 503
+		a.askedFor = 5 * time.Second
 		a.send("a1 a2 a3 a4 a5~")
 		a.wait(time.Minute)
 		a.want("a5~")
@@ -151,7 +153,8 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 	})
 	t.Run("a late state is rejected", func(t *testing.T) {
 		a := newPassingApp(t)
-		a.backoff.Base, a.latestOnly = time.Hour, true
+		a.backoff.Base = time.Hour
+		a.latestOnly = true
 		a.Exec(t, `UPDATE handler SET latest_only = true, message_types = '{paid,ignored}', late = 'mark'`)
 		a.refresh()
 		a.eventTime = storetest.Hour(2)
@@ -159,7 +162,8 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 		a.eventTime = storetest.Hour(1)
 		a.send("a2!")
 		a.send("a3~")
-		if a.wait(2 * time.Minute); !slices.Contains(a.accepted, "a3~") || a.requests > 10 {
+		a.wait(2 * time.Minute)
+		if !slices.Contains(a.accepted, "a3~") || a.requests > 10 {
 			t.Errorf("after %d requests, the app has accepted %v", a.requests, a.accepted)
 		}
 	})
@@ -200,17 +204,20 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 		a.Exec(t, ageRows, time.Minute)
 		a.sample()
 		r := storetest.Failed(a.MustClaim(t, 1)[0])
-		r.Class, r.Delay = inbox.ClassResult, 0
+		r.Class = inbox.ClassResult
+		r.Delay = 0
 		a.MustRecord(t, r)
 		before := a.runs["a1!"]
-		if a.review(); r.Message != 1 || a.runs["a1!"] != before {
+		a.review()
+		if r.Message != 1 || a.runs["a1!"] != before {
 			t.Errorf("%s is sent again at once, although that uses up no retry", r.DeliveryID)
 		}
 		a.want("a2 a3")
 	})
 	t.Run("a rejected old state doesn't keep the newest repeating", func(t *testing.T) {
 		a := newPassingApp(t)
-		a.backoff.Base, a.latestOnly = time.Hour, true
+		a.backoff.Base = time.Hour
+		a.latestOnly = true
 		a.Exec(t, `UPDATE handler SET latest_only = true, message_types = '{paid}'`)
 		a.refresh()
 		a.send("a1!")
@@ -221,10 +228,12 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 	})
 	t.Run("the first attempt after a recovery fails", func(t *testing.T) {
 		a := newPassingApp(t)
-		a.backoff.Base, a.outage = time.Hour, 500
+		a.backoff.Base = time.Hour
+		a.outage = 500
 		a.send("a1 a2 b1")
 		a.wait(time.Minute)
-		a.outage, a.names[1] = 0, "a1!"
+		a.outage = 0
+		a.names[1] = "a1!"
 		a.Exec(t, ageRows, time.Minute)
 		a.Exec(t, `UPDATE delivery SET next_retry_time = now() WHERE id = 3`)
 		a.review()
@@ -235,20 +244,24 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 	})
 	t.Run("the app asks for time", func(t *testing.T) {
 		a := newPassingApp(t)
-		a.backoff.Base, a.outage = time.Hour, 429
+		a.backoff.Base = time.Hour
+		a.outage = 429
 		a.send("a1 a2")
-		if a.wait(2 * time.Minute); a.requests != 1 {
+		a.wait(2 * time.Minute)
+		if a.requests != 1 {
 			t.Errorf("%d requests, want 1", a.requests)
 		}
 	})
 	t.Run("the app sends Retry-After", func(t *testing.T) {
 		a := newPassingApp(t)
-		a.outage, a.askedFor = 503, time.Hour
+		a.outage = 503
+		a.askedFor = time.Hour
 		a.send("a1 a2 -1")
 		if _, err := a.Hasten(t.Context(), a.HandlerID, inbox.Place{}, retries.MessageStatuses, 10); err != nil {
 			t.Fatal(err)
 		}
-		if a.wait(2 * time.Minute); a.requests != 2 {
+		a.wait(2 * time.Minute)
+		if a.requests != 2 {
 			t.Errorf("%d requests, want 2", a.requests)
 		}
 	})
@@ -280,7 +293,8 @@ func TestPassRejectedThroughAnOutage(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := newPassingApp(t)
-			a.backoff.Base, a.outage = time.Hour, test.status
+			a.backoff.Base = time.Hour
+			a.outage = test.status
 			a.send(test.sent)
 			a.wait(3 * time.Minute)
 			if n := a.Value(t, `SELECT max(retry_count) FROM delivery`); n != 1 || a.probes > test.probes {
@@ -296,13 +310,15 @@ func TestPassRejectedThroughAnOutage(t *testing.T) {
 	}
 	t.Run("without keys", func(t *testing.T) {
 		a := newPassingApp(t)
-		a.backoff.Base, a.outage = time.Hour, 500
+		a.backoff.Base = time.Hour
+		a.outage = 500
 		for n := range 100 {
 			a.store(fmt.Sprint("-", n))
 		}
 		a.wait(2 * time.Minute)
 		a.outage = 0
-		if a.wait(time.Minute); len(a.accepted) != 100 {
+		a.wait(time.Minute)
+		if len(a.accepted) != 100 {
 			t.Errorf("the app has accepted %d of 100 messages a minute after its recovery", len(a.accepted))
 		}
 	})
@@ -401,7 +417,10 @@ func TestPause(t *testing.T) {
 		"without a key":    {bad: "-1!"},
 		"in an active key": {bad: "a1!", every10s: func(a *passingApp) { a.send(fmt.Sprint("a", a.age)) }},
 		"at an open breaker": {
-			bad: "-1", setUp: func(a *passingApp) { a.outage, a.breakerOpen = 502, true },
+			bad: "-1", setUp: func(a *passingApp) {
+				a.outage = 502
+				a.breakerOpen = true
+			},
 			every10s: func(a *passingApp) {
 				if _, err := a.Hasten(a.t.Context(), a.HandlerID, inbox.Place{}, nil, 1); err != nil {
 					a.t.Fatal(err)
@@ -417,7 +436,8 @@ func TestPause(t *testing.T) {
 			a.send(test.bad)
 			var early int
 			for a.age < 5*time.Minute {
-				if a.wait(10 * time.Second); test.every10s != nil {
+				a.wait(10 * time.Second)
+				if test.every10s != nil {
 					test.every10s(a)
 				}
 				if a.age == 2*time.Minute {
@@ -437,7 +457,9 @@ func TestARecoveryEndsAllPauses(t *testing.T) {
 	for _, first := range []string{"-1", "a1"} {
 		t.Run(first, func(t *testing.T) {
 			a := newPassingApp(t)
-			a.backoff.Base, a.outage, a.breakerOpen = time.Hour, 502, true
+			a.backoff.Base = time.Hour
+			a.outage = 502
+			a.breakerOpen = true
 			a.send(first + " b1 c1 d1")
 			a.Exec(t, `
 UPDATE delivery SET first_failed_at = now() - interval '1 h', last_failed_at = now() - interval '1 min';
@@ -452,7 +474,8 @@ UPDATE delivery SET next_retry_time = now() WHERE id = 1`)
 // TestAnOutdatedState: each attempt of it makes inboxd repeat the newest state, so it gets only its regular retries.
 func TestAnOutdatedState(t *testing.T) {
 	a := newPassingApp(t)
-	a.backoff.Base, a.latestOnly = time.Hour, true
+	a.backoff.Base = time.Hour
+	a.latestOnly = true
 	a.Exec(t, `UPDATE handler SET latest_only = true, message_types = '{paid,ignored}', late = 'mark'`)
 	a.refresh()
 	a.eventTime = storetest.Hour(2)
@@ -472,7 +495,9 @@ func TestAnOutdatedState(t *testing.T) {
 // TestANewMessageAtTheEndOfAnOutage: it doesn't pass a message that pauses after a failure at an open breaker.
 func TestANewMessageAtTheEndOfAnOutage(t *testing.T) {
 	a := newPassingApp(t)
-	a.backoff.Base, a.outage, a.breakerOpen = time.Hour, 502, true
+	a.backoff.Base = time.Hour
+	a.outage = 502
+	a.breakerOpen = true
 	a.send("a1")
 	a.Exec(t, `UPDATE delivery SET first_failed_at = now() - interval '1 h'`)
 	a.outage = 0

@@ -118,14 +118,16 @@ func (c *decisions) store(l *storedLane, lane *retries.Lane, p retries.Plan, now
 		change.head = p.Head
 		c.moveHead(l, p, now)
 	}
-	change.untried, change.passedBy = untried, lane.PassedBy
+	change.untried = untried
+	change.passedBy = lane.PassedBy
 	change.reviewAt = pg.OrInfinity(p.ReviewAt, pgtype.Infinity)
 	c.lanes = append(c.lanes, change)
 }
 
 func (c *decisions) moveHead(l *storedLane, p retries.Plan, now time.Time) {
-	former, head := l.row(l.head), l.row(p.Head)
-	keepsTime := p.At.Equal(head.nextAttempt) || !p.At.After(now) && !head.nextAttempt.After(now)
+	former := l.row(l.head)
+	head := l.row(p.Head)
+	keepsTime := p.At.Equal(head.nextAttempt) || (!p.At.After(now) && !head.nextAttempt.After(now))
 	keepsStatus := !p.PastBreaker || head.status == inbox.Pending
 	if former == head && keepsTime && keepsStatus && !p.IsProbe() {
 		return

@@ -67,7 +67,8 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 	}
 	f.MustInsert(t, f.NewMessage("one"), f.NewMessage("another"))
 
-	bounded, unbounded := read(pgtype.Timestamptz{Time: bound, Valid: true}), read(fromTheBeginning)
+	bounded := read(pgtype.Timestamptz{Time: bound, Valid: true})
+	unbounded := read(fromTheBeginning)
 	t.Logf("%d blocks in an empty table, then %d from the bound and %d from the beginning", fresh, bounded, unbounded)
 	if bounded > 2*fresh {
 		t.Errorf("a claim reads %d blocks, and read %d when nothing was dead", bounded, fresh)

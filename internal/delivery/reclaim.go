@@ -149,7 +149,8 @@ func (s *Store) reclaim(
 		r.Token = token.Bytes
 		r.Delay = delay(r.Handler, r.RetryCount)
 		if left != nil && r.Delay > *left {
-			r.Verdict, r.Error = inbox.VerdictPermanent, "too old for another attempt; "+r.Error
+			r.Verdict = inbox.VerdictPermanent
+			r.Error = "too old for another attempt; " + r.Error
 		}
 		return r, err
 	})

@@ -78,7 +78,8 @@ SELECT n, 1, 1, now(), now(), 5, 'PROCESSING', gen_random_uuid(), now(), now() -
 			return nil
 		}
 	}
-	one, ten := reads(looks(1)), reads(looks(10))
+	one := reads(looks(1))
+	ten := reads(looks(10))
 	if one < 100 || ten > 2*one {
 		t.Errorf("the first look reads %d blocks, and ten read %d; want hardly more", one, ten)
 	}

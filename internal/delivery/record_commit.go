@@ -55,7 +55,8 @@ func (s *Store) commit(ctx context.Context, rec *recording) error {
 		switch {
 		case committed:
 		case s.needsOnlyWrite(rec.results):
-			rec.steps, rec.attempts = &laneSteps{}, nil
+			rec.steps = &laneSteps{}
+			rec.attempts = nil
 			err = s.writeResults(ctx, conn, rec)
 		default:
 			rec.steps = nil

@@ -41,7 +41,8 @@ type failedClaims struct {
 func (f *failedClaims) take() (tokens []pgtype.UUID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	tokens, f.tokens = f.tokens, nil
+	tokens = f.tokens
+	f.tokens = nil
 	return tokens
 }
 

@@ -55,7 +55,8 @@ func LockReplays(ctx context.Context, tx pgx.Tx, messages ...int64) error {
 func (s *Store) Replay(
 	ctx context.Context, tx pgx.Tx, r Replay,
 ) (created []Changed, keyOwners map[int64]int64, err error) {
-	messages, refs := r.messages(), pg.Column(r.Targets, func(t *Target) Ref { return t.Ref })
+	messages := r.messages()
+	refs := pg.Column(r.Targets, func(t *Target) Ref { return t.Ref })
 	create := func() (err error) {
 		if keyOwners, err = takeBizKeysAgain(ctx, tx, messages); err != nil {
 			return err
@@ -124,7 +125,8 @@ SELECT ` + changedColumns + ` FROM created`
 
 // insert has the statement planned each time, so that its plan omits the partitions of other days.
 func (r *Replay) insert(ctx context.Context, tx pgx.Tx) ([]Changed, error) {
-	messages, selection := r.messages(), pg.OrZero(r.Selection)
+	messages := r.messages()
+	selection := pg.OrZero(r.Selection)
 	rows, _ := tx.Query(ctx, insertReplay, pg.Planned, r.auditArgs(inbox.DeliveryReplay, pgx.StrictNamedArgs{
 		"ids":      messages.IDs,
 		"handlers": pg.Column(r.Targets, func(t *Target) int64 { return t.Handler }),

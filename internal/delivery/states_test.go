@@ -62,7 +62,8 @@ func TestTransitions(t *testing.T) {
 		{"excuse: an excused failure needs no retry", func(t *testing.T, f *fixture, c inbox.Claim) {
 			f.Exec(t, `UPDATE delivery SET max_retry_count = 0`)
 			r := storetest.Failed(c)
-			r.Excused, r.AskedFor = true, time.Minute
+			r.Excused = true
+			r.AskedFor = time.Minute
 			f.MustRecord(t, r)
 		}, storetest.Row{Status: "PENDING", Attempts: 1, Due: "1m0s", Class: "status"}},
 		{"park: a failure with none left", func(t *testing.T, f *fixture, c inbox.Claim) {
@@ -224,7 +225,8 @@ func TestIngestTransitions(t *testing.T) {
 		t.Errorf("Insert = %+v, want a duplicate of %d", again, first.ID)
 	}
 	other := f.NewMessage("m1")
-	other.Body, other.BodyHash = []byte("another body"), [16]byte{1}
+	other.Body = []byte("another body")
+	other.BodyHash = [16]byte{1}
 	if again := f.MustInsert(t, other)[0]; again != (inbox.Stored{ID: first.ID, Duplicate: true, DifferentBody: true}) {
 		t.Errorf("Insert = %+v, want a duplicate of %d with another body", again, first.ID)
 	}

@@ -118,7 +118,8 @@ func loadObjects(ctx context.Context, tx pgx.Tx, ids []ObjectID) (_ map[ObjectID
 		}, func() error {
 			o.checkClock(&o.accepted)
 			o.checkClock(&d.state)
-			if o.key = string(key); objects[o.ObjectID] == nil {
+			o.key = string(key)
+			if objects[o.ObjectID] == nil {
 				objects[o.ObjectID] = new(o)
 			}
 			if of := objects[o.ObjectID]; d.id != 0 {

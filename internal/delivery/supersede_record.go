@@ -43,7 +43,8 @@ func (s *Store) claimedStates(
 		unknown []Ref
 	)
 	add := func() error {
-		if c.key = string(key); key == nil {
+		c.key = string(key)
+		if key == nil {
 			unknown = append(unknown, Ref{Message: c.id, Handler: c.handler, ReceivedAt: c.receivedAt})
 		}
 		claimed[inbox.DeliveryID{Message: c.id, Handler: c.handler}] = new(c)
@@ -63,7 +64,8 @@ func (s *Store) claimedStates(
 	}
 	for _, stored := range unkeyed {
 		c := claimed[inbox.DeliveryID{Message: stored.id, Handler: stored.handler}]
-		c.ObjectID, c.state = stored.ObjectID, stored.state
+		c.ObjectID = stored.ObjectID
+		c.state = stored.state
 	}
 	return claimed, unkeyed, err
 }
@@ -78,7 +80,8 @@ type stateResults struct {
 }
 
 func (s *Store) readStateResults(ctx context.Context, tx pgx.Tx, all []inbox.Result) (states stateResults, err error) {
-	if states.results = filter(all, s.mayBeState); len(states.results) == 0 {
+	states.results = filter(all, s.mayBeState)
+	if len(states.results) == 0 {
 		return states, nil
 	}
 	states.lanes = s.lanesOfResults(all)

@@ -102,7 +102,8 @@ func (o *object) forgetStateAhead() bool {
 func (o *object) noteAttempts(ended []stateAttempt) (repeat bool) {
 	for _, a := range ended {
 		if a.accepted {
-			o.accepted, repeat = newer(o.accepted, a.state), repeat || a.claimSeq <= o.overlapSeq
+			o.accepted = newer(o.accepted, a.state)
+			repeat = repeat || a.claimSeq <= o.overlapSeq
 		}
 	}
 	for _, a := range ended {
@@ -124,7 +125,8 @@ func (o *object) noteAttempts(ended []stateAttempt) (repeat bool) {
 func (o *object) superseded() map[*stateDelivery]int64 {
 	var newest, newestFresh state
 	for _, d := range o.deliveries {
-		if newest = newer(newest, d.state); d.isFresh() {
+		newest = newer(newest, d.state)
+		if d.isFresh() {
 			newestFresh = newer(newestFresh, d.state)
 		}
 	}
@@ -162,21 +164,23 @@ func (o *object) reschedule(superseded map[*stateDelivery]int64, now time.Time) 
 		newest           state
 	)
 	for _, d := range o.deliveries {
-		if newest = newer(newest, d.state); d.isFresh() {
+		newest = newer(newest, d.state)
+		if d.isFresh() {
 			notBefore, place = instant.EarliestSet(notBefore, d.notBefore), instant.EarliestSet(place, d.due)
 		}
 	}
 	olderIsActive := slices.ContainsFunc(o.deliveries, func(d *stateDelivery) bool {
 		return superseded[d] == 0 && d.before(newest) &&
-			(d.status == inbox.Processing || d.status == inbox.Pending && !d.notBefore.After(now))
+			(d.status == inbox.Processing || (d.status == inbox.Pending && !d.notBefore.After(now)))
 	})
 	for _, d := range o.deliveries {
-		if superseded[d] != 0 || d.status != inbox.Pending && d.status != inbox.Waiting {
+		if superseded[d] != 0 || (d.status != inbox.Pending && d.status != inbox.Waiting) {
 			continue
 		}
 		was := *d
 		if d.isFresh() {
-			if d.due = place; !d.notBefore.IsZero() {
+			d.due = place
+			if !d.notBefore.IsZero() {
 				d.notBefore = notBefore
 			}
 		}

@@ -27,7 +27,8 @@ func newLatestFixture(t *testing.T) *fixture {
 // latest returns a message for a handler with latest_only. hour is its event time; 0 means none.
 func (f *fixture) latest(id, key string, hour int, delay time.Duration, inOrder bool) inbox.Message {
 	m := f.NewMessage(id)
-	if m.OrderingKey = key; hour > 0 {
+	m.OrderingKey = key
+	if hour > 0 {
 		m.EventTime = storetest.Hour(hour)
 	}
 	m.Routes[0].LatestOnly, m.Routes[0].Delay, m.Routes[0].InOrder = true, delay, inOrder
@@ -50,8 +51,10 @@ func TestLatestOnly(t *testing.T) {
 			f := newLatestFixture(t)
 			f.MustInsert(t, f.latest("started", "a", 1, 0, inOrder))
 			f.MustClaim(t, 1)
-			old, otherType := f.latest("old", "a", 2, 0, inOrder), f.latest("other type", "a", 1, 0, inOrder)
-			old.BizKey, otherType.MessageType = "fact", "shipped"
+			old := f.latest("old", "a", 2, 0, inOrder)
+			otherType := f.latest("other type", "a", 1, 0, inOrder)
+			old.BizKey = "fact"
+			otherType.MessageType = "shipped"
 			f.MustInsert(t, old, otherType, f.latest("other key", "b", 1, 0, inOrder))
 			f.MustInsert(t, f.latest("new", "a", 5, 0, inOrder), f.latest("same time", "a", 5, 0, inOrder))
 			f.MustInsert(t, f.latest("late", "a", 3, 0, inOrder))
@@ -197,7 +200,8 @@ func TestStateAcceptedBeforeTheSetting(t *testing.T) {
 func TestStatesOfUnknownAge(t *testing.T) {
 	t.Parallel()
 	f := newLatestFixture(t)
-	future, fetched := f.latest("future", "a", 0, 0, false), f.latest("fetched", "b", 0, 0, false)
+	future := f.latest("future", "a", 0, 0, false)
+	fetched := f.latest("fetched", "b", 0, 0, false)
 	future.EventTime, fetched.Headers = time.Now().AddDate(1, 0, 0), fetched.Headers.WithFetched("api.example", 1)
 	f.MustInsert(t, future, f.latest("a", "a", 1, 0, false), f.latest("b", "b", 0, 0, false), fetched)
 	f.wantUnfinished(t, "future", "a", "b", "fetched")

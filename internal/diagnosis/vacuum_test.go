@@ -22,7 +22,8 @@ func TestATableThatHasFilledNeedsAVacuum(t *testing.T) {
 	_, err = writer.Exec(t.Context(), `
 INSERT INTO lane (handler_id, source_id, ordering_key, head, next)
 SELECT $1, $2, n, n, n + 1 FROM generate_series(1, 2000) AS n`, f.HandlerID, f.SourceID)
-	if _ = writer.Close(t.Context()); err != nil {
+	_ = writer.Close(t.Context())
+	if err != nil {
 		t.Fatal(err)
 	}
 	pgstats.Await(t, url, "writer")

@@ -138,7 +138,8 @@ ORDER BY 1`
 func (e *eraser) decide(
 	ctx context.Context, conn pg.Conn, unfinished []unfinishedDelivery, requests []int64,
 ) (err error) {
-	e.erasable, e.report = nil, inbox.ErasureReport{}
+	e.erasable = nil
+	e.report = inbox.ErasureReport{}
 	for _, m := range e.targets {
 		item := inbox.ErasureItem{ID: m.ID, ReceivedAt: m.ReceivedAt, Source: m.Source, MessageType: m.MessageType}
 		for _, d := range unfinished {
@@ -202,7 +203,7 @@ FROM gone ORDER BY gone.id`
 // apply makes the changes. The unfinished deliveries must be locked if they are to be discarded.
 func (e *eraser) apply(ctx context.Context, tx pgx.Tx, unfinished []unfinishedDelivery, requests []int64) error {
 	err := e.decide(ctx, tx, unfinished, requests)
-	if err != nil || e.allOrNothing && len(e.erasable) < len(e.targets) {
+	if err != nil || (e.allOrNothing && len(e.erasable) < len(e.targets)) {
 		return err
 	}
 	if err := e.deleteRequests(ctx, tx); err != nil || len(e.erasable) == 0 {
@@ -347,7 +348,7 @@ func withRelatives(ctx context.Context, conn pg.Conn, ids []int64) ([]*inbox.Mes
 	// A provider's own id can look like one that inboxd has generated.
 	return slices.DeleteFunc(all, func(m *inbox.MessageState) bool {
 		return !slices.Contains(firsts, firstWithID(&m)) ||
-			!slices.Contains(ids, m.ID) && (isOnlyQuery(m) || hasOtherQuery(m))
+			(!slices.Contains(ids, m.ID) && (isOnlyQuery(m) || hasOtherQuery(m)))
 	}), err
 }
 

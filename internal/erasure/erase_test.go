@@ -28,7 +28,8 @@ var privacyOfficer = inbox.Actor{Name: "dpo", Reason: "ticket 4711"}
 // personal returns a message that contains the customer's data in its body and its headers.
 func (f *fixture) personal(id string) inbox.Message {
 	m := withBody(f.NewMessage(id), fmt.Sprintf(`{"id": %q, "email": %q}`, id, customer))
-	m.Headers, m.ContentType = []byte("X-Customer: "+customer+"\r\n"), "application/json; for="+customer
+	m.Headers = []byte("X-Customer: " + customer + "\r\n")
+	m.ContentType = "application/json; for=" + customer
 	return m
 }
 
@@ -518,7 +519,9 @@ func TestErasureByText(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		planned, requests, cursor = planned+len(page.Messages), requests+len(page.Quarantined), page.Next
+		planned = planned + len(page.Messages)
+		requests = requests + len(page.Quarantined)
+		cursor = page.Next
 	}
 	if planned != 251 || requests != 1 || f.erasedIDs(t) != "" {
 		t.Errorf("the dry run reports %d messages and %d requests, want 251 and 1, and no change", planned, requests)
@@ -535,7 +538,8 @@ func TestErasureByText(t *testing.T) {
 	if got := f.Value(t, `SELECT count(*) FROM inbox_message WHERE body <> '' AND id <= $1`, later); got != 252 {
 		t.Errorf("%d messages have a body, want 252", got)
 	}
-	if e = f.runErasure(t, f.createErasure(t, filter, true)); e.Erased != 2 || e.Discarded != 2 || e.Left != 0 {
+	e = f.runErasure(t, f.createErasure(t, filter, true))
+	if e.Erased != 2 || e.Discarded != 2 || e.Left != 0 {
 		t.Errorf("the second erasure is %+v, want 2 erased and 2 discarded", e)
 	}
 	f.wantCustomerIn(t)
@@ -560,8 +564,11 @@ func TestErasureFilters(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture(t)
-			refunded, unrouted := f.NewMessage("refunded"), f.NewMessage("unrouted")
-			refunded.MessageType, refunded.OrderingKey, unrouted.Routes = "refunded", "customer 7", nil
+			refunded := f.NewMessage("refunded")
+			unrouted := f.NewMessage("unrouted")
+			refunded.MessageType = "refunded"
+			refunded.OrderingKey = "customer 7"
+			unrouted.Routes = nil
 			f.MustInsert(t, f.NewMessage("paid"), refunded, unrouted)
 			f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "malformed_body", Body: []byte("{")})
 			e := f.runErasure(t, f.createErasure(t, inbox.ErasureFilter{Filter: c.filter}, true))

@@ -162,7 +162,8 @@ func (db *DB) CancelErasure(ctx context.Context, by inbox.Actor, id int64) (inbo
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		args := pgx.StrictNamedArgs{"id": id, "status": string(inbox.JobCancelled), "error": ""}
 		tag, err := tx.Exec(ctx, stopErasure, pg.Planned, args)
-		if ended = tag.RowsAffected() == 0; err != nil || ended {
+		ended = tag.RowsAffected() == 0
+		if err != nil || ended {
 			return err
 		}
 		return pg.Audit(ctx, tx, by, pg.Change{Action: inbox.ErasureCancel, Object: strconv.FormatInt(id, 10)})
@@ -296,7 +297,8 @@ func progressArgs(job *storedErasure, r inbox.ErasureReport) pgx.StrictNamedArgs
 				left, listed = left-1, slices.Delete(listed, at, at+1)
 			}
 		case at < 0:
-			if left++; len(listed) < maxLeftMessages {
+			left++
+			if len(listed) < maxLeftMessages {
 				listed = append(listed, item.ID)
 			}
 		}

@@ -64,7 +64,8 @@ func TestEraseSparesOtherPaths(t *testing.T) {
 	f.MustQuarantine(t, inbox.Quarantined{
 		RefusedFor: "no_signature", Headers: inbox.NewHeaders(inbox.Notes{Path: "/102"}, nil, nil), Body: m.Body,
 	})
-	if f.erase(t, id, false); f.Value(t, `SELECT count(*) FROM quarantine`) != 1 {
+	f.erase(t, id, false)
+	if f.Value(t, `SELECT count(*) FROM quarantine`) != 1 {
 		t.Error("the request with another path was removed")
 	}
 }

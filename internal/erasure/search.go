@@ -40,7 +40,8 @@ func (db *DB) PlanErasure(
 	}
 	report := page.complete(e.report)
 	if spooled > 0 {
-		report.Unsearched, report.UnsearchedDetail = report.Unsearched+spooled, inSpool
+		report.Unsearched = report.Unsearched + spooled
+		report.UnsearchedDetail = inSpool
 	}
 	return report, nil
 }
@@ -57,7 +58,8 @@ type erasurePage struct {
 
 // complete adds the progress of the search to a report.
 func (p *erasurePage) complete(r inbox.ErasureReport) inbox.ErasureReport {
-	r.Searched, r.Next = p.searched, p.next
+	r.Searched = p.searched
+	r.Next = p.next
 	r.Undecided, r.Failure = p.matcher.Undecided(p.searched)
 	r.Unsearched, r.UnsearchedDetail = p.matcher.Unsearched(p.searched)
 	return r
@@ -120,7 +122,8 @@ func (p *erasurePage) searchQuarantine(ctx context.Context, f inbox.Filter, afte
 		if found {
 			p.requests = append(p.requests, requests[i].ID)
 		}
-		p.searched, p.next = p.searched+1, &inbox.ErasureCursor{After: requests[i].ID}
+		p.searched = p.searched + 1
+		p.next = &inbox.ErasureCursor{After: requests[i].ID}
 	}
 	return nil
 }
@@ -165,7 +168,8 @@ func (p *erasurePage) addQuery(ctx context.Context, r *searchedRequest) error {
 func (p *erasurePage) searchMessages(ctx context.Context, f inbox.Filter, after, top int64) error {
 	taken := 0
 	take := func(m *inbox.MessageState) bool {
-		if taken++; f.Wants(m) && !m.Erased() {
+		taken++
+		if f.Wants(m) && !m.Erased() {
 			p.messages = append(p.messages, m.ID)
 		}
 		return len(p.messages) == erasurePageSize

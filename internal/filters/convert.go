@@ -42,7 +42,8 @@ func assign(to, from reflect.Value) {
 	if to.Kind() == reflect.Pointer {
 		to.Set(reflect.New(to.Type().Elem()))
 	}
-	switch to, from = bare(to), bare(from); {
+	to, from = bare(to), bare(from)
+	switch {
 	case from.Kind() == to.Kind():
 		to.Set(from.Convert(to.Type()))
 	case from.Kind() == reflect.Slice: // a query separates the items of a list with commas
@@ -54,7 +55,8 @@ func assign(to, from reflect.Value) {
 
 // bare follows a pointer, and returns the time.Time in an api.Time.
 func bare(v reflect.Value) reflect.Value {
-	if v = reflect.Indirect(v); v.Kind() == reflect.Struct && v.Type() != reflect.TypeFor[time.Time]() {
+	v = reflect.Indirect(v)
+	if v.Kind() == reflect.Struct && v.Type() != reflect.TypeFor[time.Time]() {
 		return v.FieldByName("Time")
 	}
 	return v

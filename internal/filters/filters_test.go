@@ -23,7 +23,8 @@ func TestConsoleHasTheTable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, want := make(map[string]string), make(map[string]string)
+	got := make(map[string]string)
+	want := make(map[string]string)
 	for _, row := range regexp.MustCompile(`(\w+): \{\s+flag: '(.*?)'`).FindAllStringSubmatch(string(source), -1) {
 		got[row[1]] = row[2]
 	}
@@ -67,7 +68,8 @@ func TestOpenAPIHasTheTable(t *testing.T) {
 			}
 		}
 		slices.Sort(got)
-		if slices.Sort(want); !slices.Equal(got, want) {
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
 			t.Errorf("%s in openapi.yaml has\n%v, want\n%v", c.name, got, want)
 		}
 	}

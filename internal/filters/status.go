@@ -13,7 +13,7 @@ func SpellStatuses(text string) string {
 	for i, given := range words {
 		word := strings.TrimSpace(given)
 		for _, status := range inbox.Statuses() {
-			if strings.EqualFold(word, string(status)) || status == inbox.ManualRequired && strings.EqualFold(word, "parked") {
+			if strings.EqualFold(word, string(status)) || (status == inbox.ManualRequired && strings.EqualFold(word, "parked")) {
 				words[i] = string(status)
 			}
 		}

@@ -62,7 +62,8 @@ func (buf *eventBuffer) dropNewer() bool {
 // drain removes the events, and yields them in batches, oldest first.
 func (buf *eventBuffer) drain(size int) iter.Seq[[]providers.Event] {
 	events := buf.events
-	buf.events, buf.bytes = nil, 0
+	buf.events = nil
+	buf.bytes = 0
 	if buf.newestFirst {
 		slices.Reverse(events)
 	}
@@ -72,6 +73,7 @@ func (buf *eventBuffer) drain(size int) iter.Seq[[]providers.Event] {
 
 // next moves on to the events that were dropped, and reports whether there are any.
 func (buf *eventBuffer) next() bool {
-	buf.earliest, buf.ceiling = buf.ceiling, time.Time{}
+	buf.earliest = buf.ceiling
+	buf.ceiling = time.Time{}
 	return !buf.earliest.IsZero()
 }

@@ -24,7 +24,8 @@ func TestRaisedKeyDays(t *testing.T) {
 			w.Add(2, w.ago(day), time.Minute, "")
 			w.post(2, 3)
 			w.change(func(s *inbox.Source) {
-				s.Retention, s.OnGap = inbox.Retention{MessageDays: 3, OutcomeDays: 3, KeyDays: 3}, inbox.OnGapStore
+				s.Retention = inbox.Retention{MessageDays: 3, OutcomeDays: 3, KeyDays: 3}
+				s.OnGap = inbox.OnGapStore
 			})
 			w.backdate(10 * day)
 			w.change(func(s *inbox.Source) { s.Retention.KeyDays = 10 })
@@ -50,7 +51,10 @@ func TestChangedIDs(t *testing.T) {
 	planned.Since = w.ago(20 * time.Minute) // so close to the change that the margin for a queued check would allow it
 	w.Add(1, w.ago(10*time.Minute), 0, "")
 	w.post(3, 4)
-	w.change(func(s *inbox.Source) { s.Variant, s.OnGap = "notifications", inbox.OnGapStore })
+	w.change(func(s *inbox.Source) {
+		s.Variant = "notifications"
+		s.OnGap = inbox.OnGapStore
+	})
 
 	// A request that has read the source before the change creates its check after it.
 	late, err := w.db.CreateGapCheck(t.Context(), operator, &planned)
@@ -98,8 +102,10 @@ func TestSourceChanges(t *testing.T) {
 		id := w.start(inbox.GapCheck{Since: w.ago(time.Hour)})
 		w.exec(`UPDATE gap_state SET checked_from = $1, checked_until = $2`, w.ago(day), w.ago(time.Hour))
 		w.change(c.edit)
-		g, stored := w.state(), w.snapshots.Current().Source("shop")
-		forgets, limits := g.CheckedFrom.IsZero() && g.CheckedUntil.IsZero(), !stored.ComparableFrom.IsZero()
+		g := w.state()
+		stored := w.snapshots.Current().Source("shop")
+		forgets := g.CheckedFrom.IsZero() && g.CheckedUntil.IsZero()
+		limits := !stored.ComparableFrom.IsZero()
 		cancelled := w.read(id).Status == inbox.JobCancelled
 		if forgets != c.forgets || limits != c.limits || cancelled != (c.forgets || c.limits) {
 			t.Errorf("%s: forgets = %t, limits = %t, cancelled = %t; want %t, %t, %t", c.name, forgets, limits, cancelled,
@@ -141,12 +147,14 @@ func TestTypeCountsLater(t *testing.T) {
 	// The first check began at the limit of the list, which has moved since. But the ignored event is within reach.
 	w.change(func(s *inbox.Source) { s.GapTypes = []string{"customer.*"} })
 	w.expect(w.scheduled(4), counts{Listed: 4, Missing: 3, New: 1, Other: 1})
-	if expectIgnored(time.Time{}); !w.state().SkippedFrom.IsZero() {
+	expectIgnored(time.Time{})
+	if !w.state().SkippedFrom.IsZero() {
 		t.Errorf("the state is %+v, want nothing skipped", w.state())
 	}
 
 	w.change(func(s *inbox.Source) {
-		s.GapTypes, s.Retention = []string{"invoice.*"}, inbox.Retention{MessageDays: 2, OutcomeDays: 2, KeyDays: 2}
+		s.GapTypes = []string{"invoice.*"}
+		s.Retention = inbox.Retention{MessageDays: 2, OutcomeDays: 2, KeyDays: 2}
 	})
 	c := w.expect(w.scheduled(5), counts{Listed: 1, Missing: 1, New: 1})
 	expectIgnored(time.Time{})

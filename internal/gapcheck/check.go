@@ -69,7 +69,7 @@ func (c *check) open(ctx context.Context) error {
 	// The check may have waited for long, or this source's list may be shorter than the sheet's, as in a sandbox.
 	// ComparableFrom has no margin, and the check may have been planned just before the change that raised it.
 	earliest, why := c.source.EarliestGap(c.list.Back(), c.cfg.Now())
-	if earliest.Sub(c.Position) > maxQueueTime || !c.DryRun && c.Position.Before(c.source.ComparableFrom) {
+	if earliest.Sub(c.Position) > maxQueueTime || (!c.DryRun && c.Position.Before(c.source.ComparableFrom)) {
 		if !earliest.Before(c.Until) {
 			return setupError{errors.New("the span is too old, because " + why)}
 		}
@@ -148,7 +148,8 @@ func (c *check) finish(ctx context.Context, cause error) error {
 			})
 		}
 	}
-	if c.Status = inbox.JobEnded; cause != nil {
+	c.Status = inbox.JobEnded
+	if cause != nil {
 		c.Status, c.Error = inbox.JobFailed, strings.ReplaceAll(cause.Error(), "\n", "; ")
 	}
 	// Notices come first. If the check can't be saved, the next run sends the same ones, which are duplicates.
@@ -186,7 +187,9 @@ func isFailing(r *inbox.GapRecord, permanent bool) bool {
 
 func (c *check) succeeded(r *inbox.GapRecord, now time.Time) {
 	if !c.DryRun || c.Cause != inbox.GapByOperator {
-		r.Failures, r.Failing, r.Error = 0, false, ""
+		r.Failures = 0
+		r.Failing = false
+		r.Error = ""
 	}
 	if c.Cause == inbox.GapByRecheck {
 		rechecked(r, now)
@@ -198,7 +201,7 @@ func (c *check) succeeded(r *inbox.GapRecord, now time.Time) {
 
 func (c *check) log() {
 	level := zerolog.DebugLevel
-	if c.Status == inbox.JobFailed || c.New+c.Stored > 0 && !c.DryRun {
+	if c.Status == inbox.JobFailed || (c.New+c.Stored > 0 && !c.DryRun) {
 		level = zerolog.WarnLevel
 	}
 	c.cfg.Logger.WithLevel(level).Str("source", c.Source).Int64("check", c.ID).Str("status", string(c.Status)).

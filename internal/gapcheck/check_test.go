@@ -24,7 +24,9 @@ func TestOutage(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "stripe")
 	n := long.Or(250, 1000) // events in ten hours; more than a batch
-	step, listed, missing := 10*time.Hour/time.Duration(n), int64(5*n), int64(n)
+	step := 10 * time.Hour / time.Duration(n)
+	listed := int64(5 * n)
+	missing := int64(n)
 	w.Add(5*n/2, w.ago(51*time.Hour), step, "payment_intent.succeeded")
 	w.Add(5*n/2, w.ago(26*time.Hour), step, "charge.refunded")
 	w.change(func(s *inbox.Source) { s.Settings = json.RawMessage(`{"biz_key": {"types": ["payment_intent.*"]}}`) })
@@ -32,7 +34,8 @@ func TestOutage(t *testing.T) {
 	w.post(3*n, 5*n)
 	w.lead()
 	w.scheduled(1)
-	since, lost := w.ago(72*time.Hour), numbers(2*n, 3*n)
+	since := w.ago(72 * time.Hour)
+	lost := numbers(2*n, 3*n)
 
 	w.run(inbox.GapCheck{Since: since}, counts{Listed: listed, Missing: missing, New: missing})
 	w.expectMissing(lost)
@@ -161,7 +164,8 @@ func TestRefused(t *testing.T) {
 	w.run(store, counts{Listed: 3, Stored: 3})
 
 	stats, err := w.db.SourceStats(t.Context(), nil)
-	if check(t, err); !stats[0].LastAccepted.IsZero() {
+	check(t, err)
+	if !stats[0].LastAccepted.IsZero() {
 		t.Error("a fetched message counts as an accepted request, which hides the broken webhook")
 	}
 }
@@ -205,7 +209,8 @@ func TestDryRunAndDismiss(t *testing.T) {
 	_, err := w.db.TidyGaps(t.Context(), 100)
 	check(t, err)
 	var rows int
-	if check(t, w.pool.QueryRow(t.Context(), `SELECT count(*) FROM gap_event`).Scan(&rows)); rows != 2 {
+	check(t, w.pool.QueryRow(t.Context(), `SELECT count(*) FROM gap_event`).Scan(&rows))
+	if rows != 2 {
 		t.Errorf("%d events are kept, want the two dismissed ones", rows)
 	}
 	w.run(inbox.GapCheck{Since: since, Store: true}, counts{Listed: 4})
@@ -254,7 +259,8 @@ func TestChangeOfLeader(t *testing.T) {
 				}
 			}
 			w.lead()
-			if w.expect(w.await(id), want); name == "store" {
+			w.expect(w.await(id), want)
+			if name == "store" {
 				w.expectFetched(numbers(1, 600))
 			}
 		})
@@ -266,7 +272,8 @@ func TestCancel(t *testing.T) {
 	w := newWorld(t, "stripe")
 	w.lead()
 	w.scheduled(1)
-	blocked, ended := make(chan struct{}), make(chan struct{})
+	blocked := make(chan struct{})
+	ended := make(chan struct{})
 	w.OnRequest(func(r *http.Request) {
 		close(blocked)
 		<-r.Context().Done()

@@ -35,7 +35,8 @@ func (db *DB) recentWebhooks(ctx context.Context, source int64) (webhooks []webh
 	to := []any{&w.number, &w.messageID, &w.receivedAt, pg.Nullable(&w.eventTime), &headers}
 	_, err = pgx.ForEachRow(rows, to, func() error {
 		w.secret = inbox.Headers(headers).SecretID()
-		if counts[w.secret]++; counts[w.secret] <= webhooksPerSecret {
+		counts[w.secret]++
+		if counts[w.secret] <= webhooksPerSecret {
 			webhooks = append(webhooks, w)
 		}
 		w = webhook{}

@@ -77,7 +77,8 @@ func TestFailingChecks(t *testing.T) {
 			w.lead()
 			for n := 1; n <= 4; n++ {
 				failed := w.scheduled(n)
-				g, told := w.state(), w.told(inbox.NoticeGapFailed)
+				g := w.state()
+				told := w.told(inbox.NoticeGapFailed)
 				if failed.Status != inbox.JobFailed || !g.CheckedUntil.IsZero() || g.Error == "" ||
 					g.Failing != (n > c.tolerated) || len(told) != min(max(n-c.tolerated, 0), 1) {
 					t.Fatalf("check %d is %s; the state is %+v, and the notices are %q", n, failed.Status, g, told)

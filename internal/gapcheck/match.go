@@ -84,8 +84,10 @@ func (c *check) match(ctx context.Context) error {
 	if foreign {
 		return errForeignList
 	}
-	c.matched, c.hasWebhooks = secret != nil, len(all) > 0
-	if c.Note = strings.TrimSpace(strings.TrimSuffix(c.Note, unmatchedNote)); !c.matched {
+	c.matched = secret != nil
+	c.hasWebhooks = len(all) > 0
+	c.Note = strings.TrimSpace(strings.TrimSuffix(c.Note, unmatchedNote))
+	if !c.matched {
 		c.Note = strings.TrimSpace(c.Note + " " + unmatchedNote)
 	}
 	if !c.Store || len(all) == 0 {
@@ -183,5 +185,5 @@ func searchSpans(webhooks []webhook, reach span) (spans []span) {
 // mayStore reports whether the list is trusted enough to store an event of a type from it. A source without webhooks
 // has nothing to match. For it, a type that the operator has named is enough, or a listed event in the quarantine.
 func (c *check) mayStore(messageType string) bool {
-	return c.matched || !c.hasWebhooks && (c.source.NamesGapType(messageType) || c.listsRefused)
+	return c.matched || (!c.hasWebhooks && (c.source.NamesGapType(messageType) || c.listsRefused))
 }

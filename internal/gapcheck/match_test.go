@@ -21,17 +21,21 @@ func (w *world) send(secret int, draft providers.Draft, edit func(http.Header)) 
 	signer.Secrets = signer.Secrets[secret:]
 	verifier, err := w.catalog.Configure(&signer)
 	check(w.t, err)
-	draft.Path, draft.URL, draft.Now = "/in/shop", w.url, time.Now()
+	draft.Path = "/in/shop"
+	draft.URL = w.url
+	draft.Now = time.Now()
 	webhook, err := verifier.Sign(draft)
 	check(w.t, err)
 	r, err := http.NewRequestWithContext(w.t.Context(), webhook.Method, w.url, bytes.NewReader(webhook.Body))
 	check(w.t, err)
-	if r.Header = webhook.Header; edit != nil {
+	r.Header = webhook.Header
+	if edit != nil {
 		edit(r.Header)
 	}
 	resp, err := http.DefaultClient.Do(r)
 	check(w.t, err)
-	if _ = resp.Body.Close(); resp.StatusCode/100 != 2 {
+	_ = resp.Body.Close()
+	if resp.StatusCode/100 != 2 {
 		w.t.Fatalf("the webhook was answered with %d", resp.StatusCode)
 	}
 }
@@ -67,14 +71,18 @@ func TestForeignList(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t, "stripe")
 			w.Add(3, w.ago(2*time.Hour), time.Minute, "")
-			w.change(func(s *inbox.Source) { s.OnGap, s.GapTypes = inbox.OnGapStore, []string{"*"} })
+			w.change(func(s *inbox.Source) {
+				s.OnGap = inbox.OnGapStore
+				s.GapTypes = []string{"*"}
+			})
 			w.backdate(day)
 			w.send(0, unlisted(w.ago(2*time.Hour), fields), nil)
 			// As the previous release has left it.
 			w.exec(`INSERT INTO gap_state (source_id, checked_from, checked_until) VALUES ($1, $2, $3)`, w.source.ID,
 				w.ago(day), w.ago(3*time.Hour))
 			w.lead()
-			if w.expectForeign(w.scheduled(1)); !w.state().Failing || len(w.told(inbox.NoticeGapFailed)) != 1 {
+			w.expectForeign(w.scheduled(1))
+			if !w.state().Failing || len(w.told(inbox.NoticeGapFailed)) != 1 {
 				t.Errorf("the state is %+v, and nobody was told", w.state())
 			}
 			w.expectForeign(w.await(w.start(inbox.GapCheck{
@@ -136,7 +144,10 @@ func TestDownForTheWholeSpan(t *testing.T) {
 	w.Add(1, w.ago(time.Hour), 0, "")
 	w.run(store, counts{Listed: 3, Stored: 1})
 	w.change(func(s *inbox.Source) { s.APIKey = "another key" })
-	w.change(func(s *inbox.Source) { s.APIKey, s.GapTypes = w.Key(), []string{"*"} })
+	w.change(func(s *inbox.Source) {
+		s.APIKey = w.Key()
+		s.GapTypes = []string{"*"}
+	})
 	w.Add(2, w.ago(30*time.Minute), time.Minute, "")
 	c := w.run(store, counts{Listed: 5, Missing: 2, New: 2})
 	if problem := w.expectMissing([]int{4, 5})[0].Problem; !w.state().Unmatched || c.Note == "" ||
@@ -145,7 +156,8 @@ func TestDownForTheWholeSpan(t *testing.T) {
 	}
 
 	w.post(5, 6)
-	if w.run(store, counts{Listed: 5, Stored: 1}); w.state().Unmatched {
+	w.run(store, counts{Listed: 5, Stored: 1})
+	if w.state().Unmatched {
 		t.Error("the list is unmatched although it has a webhook of the source")
 	}
 }
@@ -174,7 +186,8 @@ func TestWebhookNeverWorked(t *testing.T) {
 	w.run(store, counts{Listed: 2, Missing: 2, New: 2})
 	w.change(func(s *inbox.Source) { s.GapTypes = []string{"*"} })
 	w.run(store, counts{Listed: 2, Stored: 2})
-	if w.run(store, counts{Listed: 2}); !w.state().Unmatched {
+	w.run(store, counts{Listed: 2})
+	if !w.state().Unmatched {
 		t.Error("fetched messages have matched the list")
 	}
 }

@@ -48,7 +48,8 @@ func TestFlatMemory(t *testing.T) {
 		w.run(inbox.GapCheck{Since: w.ago(24 * time.Hour), Store: want.Stored > 0}, want)
 		mu.Lock()
 		half := len(peaks) / 2
-		first, second := slices.Max(peaks[:half])-before, slices.Max(peaks[half:])-before
+		first := slices.Max(peaks[:half]) - before
+		second := slices.Max(peaks[half:]) - before
 		peaks = nil
 		mu.Unlock()
 		t.Logf("%+v: %d requests in %s; the heap grew by at most %.1f MiB in the first half, %.1f MiB in the second", want,

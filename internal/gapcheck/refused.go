@@ -33,7 +33,8 @@ func (r *refusedIDs) update(ctx context.Context, c *check) error {
 			return err
 		}
 		for _, listed := range page {
-			if r.after = listed.ID; listed.RefusedFor != inbox.DifferentBody && listed.RefusedFor != inbox.SourceDisabled {
+			r.after = listed.ID
+			if listed.RefusedFor != inbox.DifferentBody && listed.RefusedFor != inbox.SourceDisabled {
 				if err := r.add(ctx, c, listed.ID); err != nil {
 					return err
 				}

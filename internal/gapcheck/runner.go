@@ -144,7 +144,8 @@ func (r *Runner) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	reset := func() {
 		wg.Wait()
-		r.version, r.ledAt = 0, time.Time{}
+		r.version = 0
+		r.ledAt = time.Time{}
 		r.metrics.show(nil, nil)
 	}
 	periodic.Lead(ctx, r.cfg.Logger, r.cfg.Leading, reset, periodic.Task{
@@ -158,13 +159,15 @@ func (r *Runner) turn(runCtx context.Context, wg *sync.WaitGroup) error {
 	r.ledAt = cmp.Or(r.ledAt, time.Now())
 	snapshot := r.cfg.Snapshot()
 	changed := snapshot.Version != r.version
-	if snapshot.Version == 0 || !changed && !r.active {
+	if snapshot.Version == 0 || (!changed && !r.active) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(runCtx, turnTimeout)
 	defer cancel()
-	if r.turns++; changed || r.turns%scheduleEvery == 0 {
-		r.version, r.active = snapshot.Version, true
+	r.turns++
+	if changed || r.turns%scheduleEvery == 0 {
+		r.version = snapshot.Version
+		r.active = true
 		r.errSchedule = errors.Join(r.schedule(ctx, snapshot), r.tidy(ctx))
 	}
 	due, err := r.cfg.Store.DueGapChecks(ctx)
@@ -192,7 +195,8 @@ func (r *Runner) tidy(ctx context.Context) error {
 		return nil
 	}
 	more, err := r.cfg.Store.TidyGaps(ctx, tidyPage)
-	if r.active = r.active || more || err != nil; !more {
+	r.active = r.active || more || err != nil
+	if !more {
 		r.tidyAt = time.Now().Add(tidyEvery)
 	}
 	return err

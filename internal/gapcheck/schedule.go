@@ -23,7 +23,8 @@ func (r *Runner) schedule(ctx context.Context, snapshot *inbox.Snapshot) error {
 		return err
 	}
 	r.metrics.show(snapshot, states)
-	if r.active = len(states) > 0; !r.active {
+	r.active = len(states) > 0
+	if !r.active {
 		return nil
 	}
 	reach := &inbox.Reach{}
@@ -43,7 +44,8 @@ func (r *Runner) schedule(ctx context.Context, snapshot *inbox.Snapshot) error {
 
 func (r *Runner) scheduleSource(ctx context.Context, s *inbox.Source, g *inbox.GapState, t *inbox.SourceStats) error {
 	before := g.GapRecord
-	if Observe(&g.GapRecord, t, g.At); g.GapRecord != before {
+	Observe(&g.GapRecord, t, g.At)
+	if g.GapRecord != before {
 		err := r.cfg.Store.ChangeGapRecord(ctx, s.ID, func(stored *inbox.GapRecord, _ time.Time) {
 			Observe(stored, t, g.At)
 		})
@@ -64,14 +66,17 @@ func (r *Runner) scheduleSource(ctx context.Context, s *inbox.Source, g *inbox.G
 	c := &inbox.GapCheck{Cause: cause, Store: s.OnGap == inbox.OnGapStore}
 	if !g.Plan(c, s, r.back(s)) {
 		// There is nothing to compare, as for a new source. A dry run still shows whether checks can run.
-		c.Since, c.DryRun, c.Store = c.Until.Add(-time.Minute), true, false
+		c.Since = c.Until.Add(-time.Minute)
+		c.DryRun = true
+		c.Store = false
 	}
 	return r.cfg.Store.ScheduleGapCheck(ctx, c, func(stored *inbox.GapRecord, _ time.Time) { stored.ScheduledAt = g.At })
 }
 
 // skipIgnored records the span in which a type that has started to count can't be compared any more.
 func (r *Runner) skipIgnored(ctx context.Context, s *inbox.Source, g *inbox.GapState) error {
-	from, back := g.IgnoredFrom(s), r.back(s)
+	from := g.IgnoredFrom(s)
+	back := r.back(s)
 	earliest, why := s.EarliestGap(back, g.At)
 	if from.IsZero() || back == 0 || !from.Before(earliest) { // without a list, the check will fail and say why
 		return nil
@@ -100,16 +105,17 @@ func (r *Runner) back(s *inbox.Source) time.Duration {
 //   - it becomes silent.
 func Observe(r *inbox.GapRecord, t *inbox.SourceStats, now time.Time) {
 	pause := t.LastAccepted.Sub(r.AcceptedAt)
-	resumed := pause > 0 && r.Refusing || pause >= holeLength && !r.AcceptedAt.IsZero()
-	if resumed || t.Silent() && r.HoleAt.Before(now.Add(t.SilentAfter-t.Quiet)) {
+	resumed := (pause > 0 && r.Refusing) || (pause >= holeLength && !r.AcceptedAt.IsZero())
+	if resumed || (t.Silent() && r.HoleAt.Before(now.Add(t.SilentAfter-t.Quiet))) {
 		r.HoleAt = now
 		if r.RecheckAt.IsZero() && !r.AcceptedAt.IsZero() {
 			r.RecheckFrom, r.RecheckAt = r.AcceptedAt, now.Add(recheckAfter)
 		}
 	}
 	refusing := t.RefusedInARow >= inbox.RefusedRun
-	if resumed || pause >= time.Minute || refusing && !r.Refusing { // not for every request, which would mean a write
-		r.AcceptedAt, r.Refusing = t.LastAccepted, refusing
+	if resumed || pause >= time.Minute || (refusing && !r.Refusing) { // not for every request, which would mean a write
+		r.AcceptedAt = t.LastAccepted
+		r.Refusing = refusing
 	}
 }
 
@@ -138,7 +144,8 @@ func DueCause(r *inbox.GapRecord, s *inbox.Source, now time.Time) inbox.GapCause
 
 // rechecked schedules the next recheck, if there have been holes since the one that was just checked again.
 func rechecked(r *inbox.GapRecord, now time.Time) {
-	r.RecheckFrom, r.RecheckAt = time.Time{}, time.Time{}
+	r.RecheckFrom = time.Time{}
+	r.RecheckAt = time.Time{}
 	if now.Sub(r.HoleAt) < recheckAfter {
 		r.RecheckFrom, r.RecheckAt = now.Add(-recheckAfter), r.HoleAt.Add(recheckAfter)
 	}

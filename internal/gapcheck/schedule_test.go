@@ -62,7 +62,8 @@ func TestObserve(t *testing.T) {
 		holes := 0
 		for i := range c.seen {
 			now := noon.Add(time.Duration(i) * time.Second)
-			if gapcheck.Observe(&r, &c.seen[i], now); r.HoleAt.Equal(now) {
+			gapcheck.Observe(&r, &c.seen[i], now)
+			if r.HoleAt.Equal(now) {
 				holes++
 			}
 		}

@@ -18,9 +18,11 @@ func (c *check) unknown(ctx context.Context, batch []providers.Event) ([]inbox.U
 	if len(batch) == 0 {
 		return nil, nil
 	}
-	ids, formerIDs := make([]string, len(batch)), make([]string, len(batch))
+	ids := make([]string, len(batch))
+	formerIDs := make([]string, len(batch))
 	for i, e := range batch {
-		if ids[i] = e.ID; e.Item != nil {
+		ids[i] = e.ID
+		if e.Item != nil {
 			formerIDs[i] = e.Item.FormerID
 		}
 	}
@@ -32,7 +34,8 @@ func (c *check) unknown(ctx context.Context, batch []providers.Event) ([]inbox.U
 	seen := make(map[string]bool, len(all)) // some lists have an event once per attempt
 	for _, u := range all {
 		if id := ids[u.Index]; !seen[id] && (!u.Dismissed || c.TakeDismissed) {
-			unknown, seen[id] = append(unknown, u), true
+			unknown = append(unknown, u)
+			seen[id] = true
 		}
 	}
 	if err := c.refused.update(ctx, c); err != nil {
@@ -100,7 +103,8 @@ func (c *check) decide(ctx context.Context, s *slice, o *outcome, event provider
 		if err != nil {
 			return err
 		}
-		event.Item, event.Header = whole.Item, whole.Header
+		event.Item = whole.Item
+		event.Header = whole.Header
 	}
 	if event.Item != nil {
 		found.MessageType = event.Item.MessageType
@@ -110,8 +114,10 @@ func (c *check) decide(ctx context.Context, s *slice, o *outcome, event provider
 		return nil
 	}
 	if store {
-		if found.Problem = c.prepare(&event); found.Problem == "" {
-			o.toStore, o.bytes = append(o.toStore, event), o.bytes+len(event.Item.Body)
+		found.Problem = c.prepare(&event)
+		if found.Problem == "" {
+			o.toStore = append(o.toStore, event)
+			o.bytes = o.bytes + len(event.Item.Body)
 			return nil
 		}
 	}
@@ -127,7 +133,8 @@ func (c *check) prepare(event *providers.Event) (problem string) {
 	if c.model == nil {
 		return ""
 	}
-	if *event, problem = c.list.Conform(*event, c.model); problem == "" || c.TakeOtherVersion {
+	*event, problem = c.list.Conform(*event, c.model)
+	if problem == "" || c.TakeOtherVersion {
 		return ""
 	}
 	return problem + "; add --other-version if the handlers can take both"

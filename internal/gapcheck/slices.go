@@ -48,10 +48,11 @@ func (c *check) ignore(s *slice, e *providers.Event, messageType string) {
 		return
 	}
 	oldest, known := s.ignored[messageType]
-	if !e.Time.Before(c.source.CreatedAt) && (e.Time.Before(oldest) || !known && len(s.ignored) < maxIgnoredTypes) {
+	if !e.Time.Before(c.source.CreatedAt) && (e.Time.Before(oldest) || (!known && len(s.ignored) < maxIgnoredTypes)) {
 		s.ignored[messageType] = e.Time
 	}
-	if s.other++; len(s.otherTypes) < inbox.MaxGapTypes || s.otherTypes[messageType] > 0 {
+	s.other++
+	if len(s.otherTypes) < inbox.MaxGapTypes || s.otherTypes[messageType] > 0 {
 		s.otherTypes[messageType]++
 	}
 }
@@ -103,7 +104,8 @@ func (c *check) read(ctx context.Context, s *slice, buffer *eventBuffer) error {
 	if buffer.earliest.After(from) {
 		from = buffer.earliest
 	}
-	batch, bytes := make([]providers.Event, 0, batchSize), 0
+	batch := make([]providers.Event, 0, batchSize)
+	bytes := 0
 	flush := func() (err error) {
 		if c.Store {
 			err = c.collect(ctx, s, buffer, batch, again)
@@ -111,7 +113,8 @@ func (c *check) read(ctx context.Context, s *slice, buffer *eventBuffer) error {
 			err = c.settle(ctx, s, batch)
 		}
 		clear(batch)
-		if batch, bytes = batch[:0], 0; err != nil {
+		batch, bytes = batch[:0], 0
+		if err != nil {
 			return err
 		}
 		return c.showProgress(ctx, s)
@@ -119,7 +122,8 @@ func (c *check) read(ctx context.Context, s *slice, buffer *eventBuffer) error {
 	for event, err := range c.list.List(ctx, from, s.to) {
 		if why, ok := unreadable(err); ok {
 			if !again {
-				s.unreadable, s.whyUnreadable = s.unreadable+1, why
+				s.unreadable = s.unreadable + 1
+				s.whyUnreadable = why
 			}
 			continue
 		}
@@ -129,7 +133,8 @@ func (c *check) read(ctx context.Context, s *slice, buffer *eventBuffer) error {
 		if !again && s.contains(event.Time) {
 			s.listed++
 		}
-		if batch, bytes = append(batch, event), bytes+sizeOf(&event); len(batch) == batchSize || bytes > batchBytes {
+		batch, bytes = append(batch, event), bytes+sizeOf(&event)
+		if len(batch) == batchSize || bytes > batchBytes {
 			if err := flush(); err != nil {
 				return err
 			}
@@ -160,7 +165,8 @@ func (c *check) collect(ctx context.Context, s *slice, buffer *eventBuffer, batc
 			}
 			continue
 		}
-		switch buffer.add(event); {
+		buffer.add(event)
+		switch {
 		case buffer.bytes <= buffer.limit:
 		case c.facts.ByTime && s.to.Sub(s.from) > minSlice:
 			return errTooMany
@@ -188,14 +194,19 @@ func (c *check) showProgress(ctx context.Context, s *slice) error {
 	if time.Since(c.savedAt) < saveEvery {
 		return nil
 	}
-	c.Reading, c.savedAt = s.listed, time.Now()
+	c.Reading = s.listed
+	c.savedAt = time.Now()
 	return c.cfg.Store.SaveGapCheck(ctx, c.GapCheck, nil)
 }
 
 // advance saves a complete slice.
 func (c *check) advance(ctx context.Context, s *slice) error {
-	c.Position, c.Reading, c.savedAt = s.to, 0, time.Now()
-	c.Listed, c.Other, c.Unreadable = c.Listed+s.listed, c.Other+s.other, c.Unreadable+s.unreadable
+	c.Position = s.to
+	c.Reading = 0
+	c.savedAt = time.Now()
+	c.Listed = c.Listed + s.listed
+	c.Other = c.Other + s.other
+	c.Unreadable = c.Unreadable + s.unreadable
 	for name, n := range s.otherTypes {
 		if len(c.OtherTypes) < inbox.MaxGapTypes || c.OtherTypes[name] > 0 {
 			c.OtherTypes[name] += n
@@ -228,6 +239,7 @@ func (c *check) extend(r *inbox.GapRecord, now time.Time) {
 		r.CheckedFrom = c.Since
 	}
 	if c.Position.After(r.CheckedUntil) {
-		r.CheckedUntil, r.ProgressedAt = c.Position, now
+		r.CheckedUntil = c.Position
+		r.ProgressedAt = now
 	}
 }

@@ -72,7 +72,8 @@ func newWorld(t testing.TB, provider string) *world {
 	url := pgtest.New(t).URL
 	pool, err := pgxpool.New(t.Context(), url)
 	check(t, err)
-	w.db, w.pool = openDB(t, url), pool
+	w.db = openDB(t, url)
+	w.pool = pool
 	t.Cleanup(w.pool.Close)
 
 	w.catalog, w.source, w.snapshots = w.Catalog(), w.Source(), w.db.Snapshots()
@@ -106,7 +107,8 @@ func (w *world) background(run func(context.Context) error) (stop func()) {
 	done := make(chan error, 1)
 	go func() { done <- run(ctx) }()
 	stop = sync.OnceFunc(func() {
-		if cancel(); <-done != nil {
+		cancel()
+		if <-done != nil {
 			w.t.Error("a component ended with an error")
 		}
 	})
@@ -212,7 +214,8 @@ func (w *world) state() *inbox.GapState {
 func (w *world) start(c inbox.GapCheck) int64 {
 	w.t.Helper()
 	provider, _ := w.catalog.Provider(w.source.Provider)
-	if c.Cause = inbox.GapByOperator; !w.state().Plan(&c, w.source, provider.Events.Back) {
+	c.Cause = inbox.GapByOperator
+	if !w.state().Plan(&c, w.source, provider.Events.Back) {
 		w.t.Fatalf("the check has no span: %+v", c)
 	}
 	created, err := w.db.CreateGapCheck(w.t.Context(), operator, &c)
@@ -273,7 +276,8 @@ SELECT message_id, message_type, coalesce(biz_key, ''), coalesce(ordering_key, '
 FROM inbox_message ORDER BY id`)
 	to := []any{&m.MessageID, &m.MessageType, &m.BizKey, &m.OrderingKey, &at, &m.ContentType, (*[]byte)(&m.Headers)}
 	_, err := pgx.ForEachRow(rows, to, func() error {
-		if m.EventTime = (time.Time{}); at != nil {
+		m.EventTime = (time.Time{})
+		if at != nil {
 			m.EventTime = *at
 		}
 		if host, _ := m.Headers.Fetched(); host != "" {

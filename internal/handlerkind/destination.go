@@ -64,7 +64,8 @@ func findTwins(handlers []*inbox.Handler, twins map[string]string) {
 	first := make(map[subscription]*inbox.Handler, len(handlers))
 	each(func(h *inbox.Handler, s subscription) { first[s] = cmp.Or(first[s], h) })
 	each(func(h *inbox.Handler, s subscription) {
-		sources, types := []string{s.source, "*"}, []string{s.messageType, "*"}
+		sources := []string{s.source, "*"}
+		types := []string{s.messageType, "*"}
 		if s.source == inbox.OwnSource { // it matches only by name
 			sources = sources[:1]
 		}

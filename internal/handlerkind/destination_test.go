@@ -39,13 +39,14 @@ func TestDestinationAndTwins(t *testing.T) {
 		"a Host header": {withHost, false, false},
 		"a signed URL":  {func(h *inbox.Handler) { h.SignedURL = "https://other.example/" }, false, true},
 	} {
-		a, b := newApp("a"), newApp("b")
+		a := newApp("a")
+		b := newApp("b")
 		test.change(b)
 		if same := bytes.Equal(handlerkind.Destination(a), handlerkind.Destination(b)); same != test.sameURL {
 			t.Errorf("after a change of %s, the destination is the same = %t, want %t", name, same, test.sameURL)
 		}
 		twins := handlerkind.Twins([]*inbox.Handler{a, b})
-		if isTwin := twins["a"] == "b" && twins["b"] == "a"; isTwin != test.isTwin || !isTwin && len(twins) > 0 {
+		if isTwin := twins["a"] == "b" && twins["b"] == "a"; isTwin != test.isTwin || (!isTwin && len(twins) > 0) {
 			t.Errorf("after a change of %s, Twins = %v, want twins = %t", name, twins, test.isTwin)
 		}
 	}

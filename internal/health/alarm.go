@@ -88,7 +88,8 @@ func (a *Alarm) close() {
 // may just have crashed. Then only PagerDuty is told, which ignores the end of an alert that it doesn't have.
 func (a *Alarm) inherit() {
 	stoppedAt, sawOutage, known := a.Predecessor()
-	if a.inherited = known; !stoppedAt.IsZero() {
+	a.inherited = known
+	if !stoppedAt.IsZero() {
 		a.since = stoppedAt
 		a.close()
 		a.onlyPaged = !sawOutage
@@ -97,7 +98,9 @@ func (a *Alarm) inherit() {
 
 // replace derives the notice's ids from the minute in which the outage began, so that instances usually agree on them.
 func (a *Alarm) replace(t inbox.NoticeType, step int64, text string) {
-	a.number, a.told, a.onlyPaged = unstoredBase+2*(a.since.Unix()/60)+step, make(map[int64]bool), false
+	a.number = unstoredBase + 2*(a.since.Unix()/60) + step
+	a.told = make(map[int64]bool)
+	a.onlyPaged = false
 	a.notice = inbox.Notice{
 		ID: fmt.Sprintf("%s/%s/%d", t, alert.DatabaseIncident, a.number), Type: t, At: a.Clock().UTC(), Text: text,
 		Incident: alert.DatabaseIncident, Severity: string(tally.Critical),
@@ -110,8 +113,8 @@ func (a *Alarm) tell(ctx context.Context) error {
 		return nil
 	}
 	handlers := slices.DeleteFunc(a.Handlers(a.notice), func(h *inbox.Handler) bool {
-		return a.told[h.ID] || h.CreatedAt.After(a.notice.At) && a.notice.Type == inbox.NoticeIncidentClosed ||
-			a.onlyPaged && h.Format != inbox.FormatPagerDuty
+		return a.told[h.ID] || (h.CreatedAt.After(a.notice.At) && a.notice.Type == inbox.NoticeIncidentClosed) ||
+			(a.onlyPaged && h.Format != inbox.FormatPagerDuty)
 	})
 	reached, err := a.Send.toAll(ctx, handlers, a.number, a.notice)
 	for _, id := range reached {

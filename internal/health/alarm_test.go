@@ -32,7 +32,8 @@ func TestAlarmOfAPredecessor(t *testing.T) {
 				return []*inbox.Handler{{ID: 1}, {ID: 2, Format: inbox.FormatPagerDuty}}
 			},
 			Send: func(_ context.Context, h *inbox.Handler, _ int64, n inbox.Notice) error {
-				if told <- h.ID; n.Type != inbox.NoticeIncidentClosed {
+				told <- h.ID
+				if n.Type != inbox.NoticeIncidentClosed {
 					t.Errorf("%s: the notice is %s", name, n.Type)
 				}
 				return nil
@@ -47,7 +48,8 @@ func TestAlarmOfAPredecessor(t *testing.T) {
 		for len(told) > 0 {
 			got = append(got, <-told)
 		}
-		if slices.Sort(got); !slices.Equal(got, test.want) || alarm.Told(stopped) {
+		slices.Sort(got)
+		if !slices.Equal(got, test.want) || alarm.Told(stopped) {
 			t.Errorf("%s: the handlers %v are told, want %v", name, got, test.want)
 		}
 	}

@@ -31,7 +31,8 @@ func Refusing(s *inbox.SourceStats, alsoUnsigned bool) bool {
 
 // answers judges a source by the requests that it hasn't taken.
 func (v *Verdict) answers(s *inbox.SourceStats, alsoUnsigned bool) {
-	missed, unproven := refused(s, tally.Missed), refused(s, tally.Unproven)
+	missed := refused(s, tally.Missed)
+	unproven := refused(s, tally.Unproven)
 	v.refusals(s, missed, isMany(&missed.Tally), settle)
 	v.outage(s, refused(s, tally.Unstored))
 	authentic := instant.Latest(missed.Last, s.Answers.Unstored.Last)
@@ -137,7 +138,10 @@ func (v *Verdict) outage(s *inbox.SourceStats, r Refused) {
 		return
 	}
 	// An incident can still follow the repair, when it can be stored again.
-	trouble.Shared, trouble.Database, trouble.Affected, v.Unstored = true, true, r.Total, r
+	trouble.Shared = true
+	trouble.Database = true
+	trouble.Affected = r.Total
+	v.Unstored = r
 	v.trouble(trouble)
 	if v.recent(trouble.Until, 2*settle) && !s.LastAccepted.After(r.Last.Add(settle)) {
 		v.Unstored.State = inbox.HealthFailing
@@ -168,7 +172,7 @@ func (v *Verdict) disabled(s *inbox.SourceStats) {
 	v.raise(inbox.HealthPaused)
 	r := refused(s, tally.Unproven)
 	if r.Reason == inbox.SourceDisabled && r.Last.After(s.Changed) && v.recent(r.Last, activeFor) &&
-		(r.InARow >= inbox.RefusedRun || r.InARow > 1 && r.Last.Sub(instant.Latest(r.First, s.Changed)) >= patience) {
+		(r.InARow >= inbox.RefusedRun || (r.InARow > 1 && r.Last.Sub(instant.Latest(r.First, s.Changed)) >= patience)) {
 		trouble := tally.Trouble{Severity: tally.Critical, Since: instant.Latest(r.First, s.Changed)}
 		v.notTaken(inbox.HealthFailing, r, trouble)
 	}
@@ -180,12 +184,15 @@ func (v *Verdict) notTaken(state inbox.HealthState, r Refused, trouble tally.Tro
 
 // decide lets a tally decide, unless another one has led to the same state or a worse one.
 func (v *Verdict) decide(state inbox.HealthState, cause Cause, r Refused, trouble tally.Trouble) {
-	if r.State = state; rank(state) > rank(v.Refused.State) {
-		v.Cause, v.Refused = cause, r
+	r.State = state
+	if rank(state) > rank(v.Refused.State) {
+		v.Cause = cause
+		v.Refused = r
 	}
 	v.raise(state)
 	trouble.Shared = r.Reason == tally.Misconfigured // at an instance, not at the source
-	if trouble.Affected = r.Total; trouble.Severity != "" {
+	trouble.Affected = r.Total
+	if trouble.Severity != "" {
 		v.trouble(trouble)
 	}
 }

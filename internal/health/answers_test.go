@@ -25,7 +25,8 @@ var reasons = map[rune]string{
 func TestAnswers(t *testing.T) {
 	t.Parallel()
 	repeat := strings.Repeat
-	steady, minute := repeat("+ ", 36), " "+repeat(". ", 11)
+	steady := repeat("+ ", 36)
+	minute := " " + repeat(". ", 11)
 	f := storetest.New(t)
 	for _, test := range []struct{ name, script, want string }{
 		{"all are taken", "+++ +++ ", "healthy"},
@@ -83,12 +84,14 @@ func TestAnswers(t *testing.T) {
 		for i := range counters {
 			counters[i] = tally.NewCounter(func() time.Time { now = now.Add(time.Millisecond); return now })
 		}
-		stats, at := inbox.SourceStats{SourceID: f.SourceID}, 0
+		stats := inbox.SourceStats{SourceID: f.SourceID}
+		at := 0
 		for _, step := range test.script {
 			switch step {
 			case '+':
 				counters[at].Take(f.SourceID)
-				stats.Accepted, stats.LastAccepted = stats.Accepted+1, now
+				stats.Accepted = stats.Accepted + 1
+				stats.LastAccepted = now
 				stats.RefusedInARow, stats.Refusal, accepted = 0, nil, append(accepted, now)
 			case '|':
 				at = 1
@@ -96,7 +99,8 @@ func TestAnswers(t *testing.T) {
 				for _, c := range counters {
 					report(t, f, c)
 				}
-				now, at = now.Add(5*time.Second), 0
+				now = now.Add(5 * time.Second)
+				at = 0
 			case '.':
 			default:
 				key := tally.Key{SourceID: f.SourceID, Kind: tally.KindOf(reasons[step], true)}

@@ -37,7 +37,8 @@ func TestHandlerInABacklog(t *testing.T) {
 			insert := func(prefix string) {
 				messages := make([]inbox.Message, 400)
 				for n := range messages {
-					if messages[n] = f.NewMessage(fmt.Sprint(prefix, n)); !test.unordered {
+					messages[n] = f.NewMessage(fmt.Sprint(prefix, n))
+					if !test.unordered {
 						messages[n] = f.Ordered(fmt.Sprint(prefix, n), fmt.Sprint(n))
 					}
 				}
@@ -91,7 +92,9 @@ func TestHandlerInABacklog(t *testing.T) {
 			}
 			later := v.At.Add(time.Minute)
 			if test.attempts > 0 {
-				facts.At, facts.DoneAt, facts.FailedAt = later, later, later
+				facts.At = later
+				facts.DoneAt = later
+				facts.FailedAt = later
 			}
 			trouble := health.Handler(h, &facts, later, inbox.HealthRecord{State: got.State, Wait: got.Wait}).Trouble
 			if pages := trouble.Severity == "critical" && !trouble.Unproven; pages != (test.want != health.Behind) {

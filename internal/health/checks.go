@@ -29,7 +29,8 @@ func (w *Watcher) check(name, kind string, find func(context.Context) (string, e
 		if text != "" {
 			err = errors.New(text)
 		}
-		if w.cfg.Note(kind, time.Now(), err); err != nil {
+		w.cfg.Note(kind, time.Now(), err)
+		if err != nil {
 			return settle, err
 		}
 		return checkEvery, nil

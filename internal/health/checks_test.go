@@ -32,7 +32,8 @@ func finds(t *testing.T, f *storetest.Fixture, now time.Time, check func(*health
 
 func TestCheckPublicURL(t *testing.T) {
 	t.Parallel()
-	f, status := storetest.New(t), new(atomic.Int64)
+	f := storetest.New(t)
+	status := new(atomic.Int64)
 	proxy := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(int(status.Load()))
 	}))

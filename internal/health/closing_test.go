@@ -33,7 +33,8 @@ func TestClosingNotice(t *testing.T) {
 		verify = "`inboxd quarantine verify --source shop"
 	)
 	failing := tally.Trouble{Severity: tally.Critical}
-	handlerFails, sourceFails := phase{seconds: 80, books: failing}, phase{seconds: 80, shop: failing}
+	handlerFails := phase{seconds: 80, books: failing}
+	sourceFails := phase{seconds: 80, shop: failing}
 	instanceFails := phase{seconds: 80, problem: tally.Warning}
 	refusals := phase{seconds: 80, shop: failing, quarantined: []string{"signature_mismatch", "no_signature"}}
 	// unsigned is an incident with an unsigned request. The source has counted refusals of the given kinds.

@@ -35,7 +35,8 @@ func TestFallbackWatcher(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		alerts := &inbox.Handler{Incidents: true, Sources: []string{inbox.OwnSource}}
 		mixed := &inbox.Handler{Incidents: true, Sources: []string{inbox.OwnSource, "shop"}}
-		missing, notices := new(atomic.Bool), make(chan inbox.Notice, 100)
+		missing := new(atomic.Bool)
+		notices := make(chan inbox.Notice, 100)
 		fallback := health.NewFallbackWatcher(health.WatcherConfig{
 			Store: &oneIncident{}, Leading: missing.Load, Clock: time.Now,
 			Tell:     func(_ context.Context, n inbox.Notice) error { notices <- n; return nil },

@@ -63,7 +63,8 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 func (v *Verdict) deliveries(h *inbox.Handler, m *HandlerFacts) {
 	// Excused failures leave their deliveries PENDING, which must not hide an outage.
 	mayBeExcused := h.MaxConcurrency > h.Concurrency && m.hasWork(h) && v.recent(m.FailedAt, failureDelay)
-	stillFails, suspect := v.stillFails(h, m), (m.hasFailures() || mayBeExcused) && m.isToBlame(h)
+	stillFails := v.stillFails(h, m)
+	suspect := (m.hasFailures() || mayBeExcused) && m.isToBlame(h)
 	if !stillFails && !suspect && !m.mostlyFails() && !m.hasWork(h) && m.OpenBreaker == nil {
 		v.delays(h, m)
 		return
@@ -116,7 +117,8 @@ func (v *Verdict) lastProgress(h *inbox.Handler, m *HandlerFacts, down bool) tim
 // retry, so only a failure or a stall after the first minute is critical.
 func (v *Verdict) attemptsFail(h *inbox.Handler, m *HandlerFacts, began time.Time) {
 	began = cmp.Or(v.before.Wait.Oldest, began)
-	v.Cause, v.Wait.Oldest = AttemptsFail, began
+	v.Cause = AttemptsFail
+	v.Wait.Oldest = began
 	if v.unpolled(h, m) {
 		v.Cause = NotPolled
 	} else if m.OpenBreaker != nil {

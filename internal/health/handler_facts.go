@@ -27,8 +27,8 @@ func (m *HandlerFacts) hasFailures() bool {
 
 // hasWork reports whether a delivery waits for something other than a retry, an operator or the handler's delay.
 func (m *HandlerFacts) hasWork(h *inbox.Handler) bool {
-	return m.count(inbox.Processing) > 0 || !m.OldestDue.IsZero() || m.count(inbox.Pending) > 0 && h.Delay == 0 ||
-		m.count(inbox.Waiting) > 0 && m.count(inbox.Pending, inbox.Failed, inbox.ManualRequired) == 0
+	return m.count(inbox.Processing) > 0 || !m.OldestDue.IsZero() || (m.count(inbox.Pending) > 0 && h.Delay == 0) ||
+		(m.count(inbox.Waiting) > 0 && m.count(inbox.Pending, inbox.Failed, inbox.ManualRequired) == 0)
 }
 
 // isToBlame reports whether one bad message can't explain the failures since the last success. An alert is never bad.
@@ -37,7 +37,7 @@ func (m *HandlerFacts) isToBlame(h *inbox.Handler) bool {
 	if m.DoneAt.IsZero() && m.count(inbox.Failed) > 1 { // the rows show that before the results are reported
 		return true
 	}
-	return m.Unanswered || strings.Count(run, inbox.AttemptFailed) > 1 || h.Format != "" && run != ""
+	return m.Unanswered || strings.Count(run, inbox.AttemptFailed) > 1 || (h.Format != "" && run != "")
 }
 
 // mostlyFails reports whether most recent messages didn't get through, and retries don't make up for that.

@@ -31,7 +31,8 @@ func (w *Watcher) Heartbeat(client *http.Client, target string) periodic.Task {
 			return heartbeatEvery / 4, err
 		}
 		w.cfg.Note(HeartbeatUnknown, started, nil)
-		if w.cfg.Note(TaskHeartbeat, started, err); err != nil {
+		w.cfg.Note(TaskHeartbeat, started, err)
+		if err != nil {
 			return heartbeatEvery / 4, err
 		}
 		return heartbeatEvery - time.Since(started), nil

@@ -135,16 +135,18 @@ func overdueTasks(in *tally.Instance, now time.Time) (problems []Problem) {
 	for _, name := range slices.Sorted(maps.Keys(in.Tasks)) {
 		t := in.Tasks[name]
 		explains := func(f tally.Failure) bool {
-			return f.Task == TaskDatabase && f.Until.Sub(f.Since) >= settle || strings.Contains(t.Error, f.Error)
+			return (f.Task == TaskDatabase && f.Until.Sub(f.Since) >= settle) || strings.Contains(t.Error, f.Error)
 		}
 		if t.FailingSince.IsZero() || t.FailedAt.Sub(t.FailingSince) < patience || strings.Contains(name, "/") ||
-			slices.ContainsFunc(in.Failures, explains) || in.Faults.Cause != "" && strings.Contains(t.Error, in.Faults.Cause) {
+			slices.ContainsFunc(in.Failures, explains) || (in.Faults.Cause != "" && strings.Contains(t.Error, in.Faults.Cause)) {
 			continue
 		}
 		p := problem(TaskFailing, tally.Warning, t.FailingSince, now,
 			fmt.Sprintf("The task %s of the instance %s has been failing since %s: %s.",
 				name, in.Name, formatTime(t.FailingSince), strings.TrimRight(t.Error, ".")))
-		p.Kinds, p.Apart, p.NeedsDatabase = TaskFailing+"/"+name, true, true
+		p.Kinds = TaskFailing + "/" + name
+		p.Apart = true
+		p.NeedsDatabase = true
 		problems = append(problems, p)
 	}
 	return problems
@@ -194,7 +196,9 @@ func inherited(f tally.Failure, in *tally.Instance, instances []tally.Instance) 
 func taskProblem(in *tally.Instance, f tally.Failure, running []tally.Instance) Problem {
 	p := problem(InstanceFailing, tally.Warning, f.Since, f.Until,
 		fmt.Sprintf("The instance %s hasn't been able to %s since %s: %s.", in.Name, f.Task, formatTime(f.Since), f.Error))
-	if p.Over, p.Database = f.Over, f.Task == TaskDatabase; f.Over {
+	p.Over = f.Over
+	p.Database = f.Task == TaskDatabase
+	if f.Over {
 		p.Kinds = ""
 		p.Summary = fmt.Sprintf("The instance %s wasn't able to %s from %s to %s: %s.",
 			in.Name, f.Task, formatTime(f.Since), formatTime(f.Until), f.Error)
@@ -234,7 +238,8 @@ func within(a, b tally.Faults) bool {
 // replaces reports whether other is ready, has the roles of in, and can use more of the secrets that those need. The
 // comparison is strict, so in any group of instances at least one isn't replaced.
 func replaces(other, in *tally.Instance) bool {
-	own, theirs := needed(in.Faults, in.Roles, ""), needed(other.Faults, in.Roles, "")
+	own := needed(in.Faults, in.Roles, "")
+	theirs := needed(other.Faults, in.Roles, "")
 	return other.Ready && theirs.Version >= own.Version && within(theirs, own) && !within(own, theirs) &&
 		!slices.ContainsFunc(in.Roles, func(role string) bool { return !slices.Contains(other.Roles, role) })
 }

@@ -68,7 +68,8 @@ func TestOnlyAnInstanceWithABetterOneIsUnable(t *testing.T) {
 		{"it doesn't need the secret", "[]", "processor", all, []int64{1}, nil},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			b, lost := &board{rows: map[string]tally.Instance{}}, new(atomic.Bool)
+			b := &board{rows: map[string]tally.Instance{}}
+			lost := new(atomic.Bool)
 			lacks := func(ids []int64) func() []int64 {
 				return func() []int64 { return map[bool][]int64{true: ids}[lost.Load()] }
 			}
@@ -95,9 +96,11 @@ func TestOnlyAnInstanceWithABetterOneIsUnable(t *testing.T) {
 func TestProblemsOfOtherInstances(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b, none := &board{rows: map[string]tally.Instance{}}, func() []int64 { return nil }
+		b := &board{rows: map[string]tally.Instance{}}
+		none := func() []int64 { return nil }
 		running, kill := context.WithCancel(t.Context())
-		asked, other := b.start(t.Context(), "a", "processor", none), b.start(running, "b", "processor", none)
+		asked := b.start(t.Context(), "a", "processor", none)
+		other := b.start(running, "b", "processor", none)
 		expect := func(want string, failing ...*health.Reporter) {
 			t.Helper()
 			for range 30 {
@@ -197,7 +200,8 @@ func TestHeartbeat(t *testing.T) {
 		expect("as a follower", 0, true)
 		follows.Store(false)
 		isBroken.Store(true)
-		if expect("while the service is away", 0, true); failure.Load() != "no route" {
+		expect("while the service is away", 0, true)
+		if failure.Load() != "no route" {
 			t.Errorf("the failure is %q, want the cause without the URL", failure.Load())
 		}
 	})

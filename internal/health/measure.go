@@ -120,11 +120,13 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	}
 	rows, _ = conn.Query(ctx, readDeletedSources)
 	v.Counts.DeletedSources, err = pgx.CollectRows(rows, pgx.RowTo[string])
-	if slices.Sort(v.Counts.DeletedSources); err != nil {
+	slices.Sort(v.Counts.DeletedSources)
+	if err != nil {
 		return err
 	}
 	mark, err := copyhold.Read(ctx, conn)
-	if v.Counts.HeldBy = mark.HeldBy; err != nil && !errors.Is(err, copyhold.ErrOldSchema) {
+	v.Counts.HeldBy = mark.HeldBy
+	if err != nil && !errors.Is(err, copyhold.ErrOldSchema) {
 		return err
 	}
 	rows, _ = conn.Query(ctx, readInstancesBriefly)

@@ -36,11 +36,15 @@ func (w *Watcher) announce(ctx context.Context, incidents []Incident, latest *As
 			}
 			notice := w.notice(ctx, &i, due, now, latest)
 			if err = limited(ctx, func(ctx context.Context) error { return w.cfg.Tell(ctx, notice) }); err == nil {
-				i.notices, i.toldSeverity, i.toldKinds, i.toldAt = i.notices+1, i.Severity, i.kinds, now
+				i.notices = i.notices + 1
+				i.toldSeverity = i.Severity
+				i.toldKinds = i.kinds
+				i.toldAt = now
 				i.settled = due == inbox.NoticeIncidentClosed
 			}
 		}
-		if i.settled = i.settled || !heard && !i.ClosedAt.IsZero(); i != before {
+		i.settled = i.settled || (!heard && !i.ClosedAt.IsZero())
+		if i != before {
 			i.Summary = ""
 			changed = append(changed, i)
 		}

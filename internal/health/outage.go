@@ -31,7 +31,8 @@ func (o *outage) follow(ctx context.Context, store IncidentStore, problems []Pro
 		ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 		defer cancel()
 		if stored, waiting, err := store.Spooled(ctx, o.since); err == nil { // the incident doesn't wait for them
-			o.stored, o.waiting = stored, waiting
+			o.stored = stored
+			o.waiting = waiting
 		}
 	}
 }

@@ -140,7 +140,8 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 // measureShares finds out how much gets through at the handlers. In a backlog, the recent messages haven't had their
 // turn, so it also reads the latest attempts.
 func measureShares(ctx context.Context, pool pg.Pool, sources, handlers []int64, v *inbox.Vitals) error {
-	since, old := v.At.Add(-shareWindow), v.At.Add(-failureDelay)
+	since := v.At.Add(-shareWindow)
+	old := v.At.Add(-failureDelay)
 	first, err := pg.FirstAt(ctx, pool, since)
 	if err != nil {
 		return err
@@ -159,8 +160,12 @@ func measureShares(ctx context.Context, pool pg.Pool, sources, handlers []int64,
 	fields := []any{&id, &read.Through, &read.Missed, &read.Waiting, &read.Stuck, &waitsLong}
 	_, err = pgx.ForEachRow(rows, fields, func() error {
 		p := all[id]
-		p.Through, p.Missed, p.Waiting, p.Stuck = read.Through, read.Missed, read.Waiting, read.Stuck
-		if all[id] = p; waitsLong {
+		p.Through = read.Through
+		p.Missed = read.Missed
+		p.Waiting = read.Waiting
+		p.Stuck = read.Stuck
+		all[id] = p
+		if waitsLong {
 			behind = append(behind, id)
 		}
 		return nil
@@ -178,7 +183,8 @@ func measureShares(ctx context.Context, pool pg.Pool, sources, handlers []int64,
 	})
 	_, err = pgx.ForEachRow(rows, []any{&id, &read.Successes, &read.Failures}, func() error {
 		p := all[id]
-		p.Successes, p.Failures = read.Successes, read.Failures
+		p.Successes = read.Successes
+		p.Failures = read.Failures
 		all[id] = p
 		return nil
 	})

@@ -53,7 +53,8 @@ func TestProgressSeesTimeouts(t *testing.T) {
 	for n, class := range []inbox.Class{inbox.ClassStatus, inbox.ClassStatus, inbox.ClassTimeout} {
 		f.MustInsert(t, f.NewMessage(fmt.Sprint("m", n)))
 		failed := storetest.Failed(f.MustClaim(t, 1)[0])
-		failed.Class, failed.Delay = class, time.Hour
+		failed.Class = class
+		failed.Delay = time.Hour
 		f.MustRecord(t, failed)
 		if got := progress(t, f, nil).TimesOut; got != (class == inbox.ClassTimeout) {
 			t.Errorf("after a failure of the class %s, TimesOut is %t", class, got)

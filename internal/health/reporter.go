@@ -112,7 +112,8 @@ func (r *Reporter) Report(ctx context.Context) error {
 	// A report that is canceled may still be committed, and would then be counted twice.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
-	self, started := r.describe(), time.Now()
+	self := r.describe()
+	started := time.Now()
 	var instances []tally.Instance
 	err := r.Counter.Report(func(counts tally.Batch) (err error) {
 		instances, err = r.Store.Report(ctx, &self, counts, r.Many)
@@ -127,7 +128,8 @@ func (r *Reporter) Report(ctx context.Context) error {
 	if r.reported.IsZero() {
 		r.notePredecessor(instances)
 	}
-	r.instances, r.reported = instances, time.Now()
+	r.instances = instances
+	r.reported = time.Now()
 	return nil
 }
 
@@ -153,7 +155,9 @@ func (r *Reporter) Predecessor() (stoppedAt time.Time, sawOutage, known bool) {
 
 // describe returns the instance's current state.
 func (r *Reporter) describe() tally.Instance {
-	faults, ready, now := r.Faults(), r.Ready(), r.Clock()
+	faults := r.Faults()
+	ready := r.Ready()
+	now := r.Clock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.self.Name == "" {
@@ -238,9 +242,11 @@ func (r *Reporter) Unable() error {
 // AbleElsewhere reports whether this instance can't use the secrets of a source or handler, but another instance that
 // works for it can.
 func (r *Reporter) AbleElsewhere(s inbox.Subject) bool {
-	unable, role := func(f *tally.Faults) bool { return has(f.Sources, s.SourceID) }, "ingest"
+	unable := func(f *tally.Faults) bool { return has(f.Sources, s.SourceID) }
+	role := "ingest"
 	if s.HandlerID != 0 {
-		unable, role = func(f *tally.Faults) bool { return has(f.Handlers, s.HandlerID) }, "processor"
+		unable = func(f *tally.Faults) bool { return has(f.Handlers, s.HandlerID) }
+		role = "processor"
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -252,11 +258,14 @@ func (r *Reporter) AbleElsewhere(s inbox.Subject) bool {
 // FaultsOf lists the sources and handlers whose stored secrets can't be used. It omits those with secrets that were
 // never entered, which no instance can use.
 func FaultsOf(version int64, sources []*inbox.Source, handlers []*inbox.Handler) tally.Faults {
-	faults, causes := tally.Faults{Version: version}, make(map[string]int)
+	faults := tally.Faults{Version: version}
+	causes := make(map[string]int)
 	isStored := func(fault string) bool { return fault != "" && inbox.EnterSecretsCommand("", "", fault) == "" }
 	count := func(cause string) {
-		if causes[cause]++; causes[cause] > faults.SameCause {
-			faults.Cause, faults.SameCause = strings.TrimRight(cause, "."), causes[cause]
+		causes[cause]++
+		if causes[cause] > faults.SameCause {
+			faults.Cause = strings.TrimRight(cause, ".")
+			faults.SameCause = causes[cause]
 		}
 	}
 	for _, s := range sources {

@@ -72,7 +72,8 @@ func (v *Verdict) backlog(s *inbox.Source, m *SourceFacts) {
 	b := &m.Backlog
 	trouble := tally.Trouble{Affected: b.Waiting.N}
 	unknown := func(cause Cause) {
-		v.Cause, trouble.Severity = cause, tally.Critical
+		v.Cause = cause
+		trouble.Severity = tally.Critical
 		v.raise(inbox.HealthUnknown)
 		v.trouble(trouble)
 	}
@@ -88,14 +89,17 @@ func (v *Verdict) backlog(s *inbox.Source, m *SourceFacts) {
 	}
 	v.raise(inbox.HealthHealthy)
 	// If the oldest message is known, only it shows progress: one partition can be stuck while the others are read.
-	switch v.Wait = v.before.Wait; {
+	v.Wait = v.before.Wait
+	switch {
 	case v.Wait.Since.IsZero(), b.Waiting.N < v.Wait.Count, b.Oldest.Sub(v.Wait.Oldest).Abs() > oldestTolerance:
 		v.Wait = inbox.Wait{Since: v.now, Count: b.Waiting.N, Oldest: b.Oldest}
 	case b.Oldest.IsZero(), b.Waiting.AtLeast:
 		v.Wait.Since = instant.Latest(v.Wait.Since, m.LastAccepted, s.UpdatedAt)
 	}
 	perMinute := m.Accepted / int64(inbox.TrafficWindow/time.Minute)
-	switch v.Waited, trouble.Shared = v.now.Sub(v.Wait.Since), true; {
+	v.Waited = v.now.Sub(v.Wait.Since)
+	trouble.Shared = true
+	switch {
 	case !m.Led:
 		unknown(Unwatched)
 	case v.Waited > patience:

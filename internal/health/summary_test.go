@@ -51,7 +51,7 @@ func TestSpoolSpace(t *testing.T) {
 		{0, 0, ""},                // some file systems report no size
 	} {
 		err := health.SpoolSpace("file:///spool", c.free, c.used, 10*gib)
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("SpoolSpace(%d, %d) = %v, want %q", c.free, c.used, err, c.want)
 		}
 	}

@@ -66,7 +66,8 @@ func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next 
 		next = Incident{BeganAt: instant.EarliestSet(t.Since, tr.warning.since), OpenedAt: now}
 	case tr.isOver(t, now):
 		next = *open
-		next.ClosedAt, next.Summary = now, ""
+		next.ClosedAt = now
+		next.Summary = ""
 		return next, true
 	case tr.needsUpdate(open, t, kindsDue, now):
 		next = *open
@@ -84,7 +85,9 @@ func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next 
 			tr.downAt = now
 		}
 	}
-	next.Severity, next.Kind, next.Summary = t.Severity, t.Kind, t.Summary
+	next.Severity = t.Severity
+	next.Kind = t.Kind
+	next.Summary = t.Summary
 	next.Affected = max(next.Affected, t.Affected)
 	return next, true
 }
@@ -123,7 +126,7 @@ func (tr *Tracker) observeKinds(open *Incident, t tally.Trouble, now time.Time) 
 
 // isNewOutage reports whether no message gets through, long after that was last so.
 func (tr *Tracker) isNewOutage(t tally.Trouble, now time.Time) bool {
-	if tr.downAt.IsZero() || isDown(t) && now.Sub(tr.downAt) < newOutageAfter {
+	if tr.downAt.IsZero() || (isDown(t) && now.Sub(tr.downAt) < newOutageAfter) {
 		tr.downAt = now
 	}
 	return isDown(t) && now.Sub(tr.downAt) >= newOutageAfter

@@ -37,7 +37,8 @@ func measureTypes(
 		status               int
 		messages             pg.IDSpan
 	)
-	firstFailed, statuses := make(map[int64]time.Time), make(map[int64]int)
+	firstFailed := make(map[int64]time.Time)
+	statuses := make(map[int64]int)
 	rows, _ := conn.Query(ctx, readFailed, pg.Planned, pgx.StrictNamedArgs{"handler": handler, "sources": sources})
 	if _, err := pgx.ForEachRow(rows, []any{&id, &source, &receivedAt, &failedAt, &status}, func() error {
 		messages.Add(id, receivedAt)
@@ -52,15 +53,18 @@ func measureTypes(
 		return tally.Types{}, err
 	}
 	accepted, err := browse.LatestAccepted(ctx, conn, handler, sources, now.Add(-24*time.Hour))
-	failures, usual := make(map[string]int), len(accepted) > 0
-	inDoubt, outlasted, throttled := make(map[string]bool), make(map[string]bool), 0
+	failures := make(map[string]int)
+	usual := len(accepted) > 0
+	inDoubt := make(map[string]bool)
+	outlasted := make(map[string]bool)
+	throttled := 0
 	for id, messageType := range types {
 		failures[messageType]++
 		worked := slices.ContainsFunc(accepted, func(a browse.Accepted) bool { return a.Type == messageType })
 		if worked && firstFailed[id].After(accepted[0].At) {
 			usual = false
 		}
-		if worked || statuses[id] != http.StatusBadRequest && statuses[id] != http.StatusUnprocessableEntity {
+		if worked || (statuses[id] != http.StatusBadRequest && statuses[id] != http.StatusUnprocessableEntity) {
 			inDoubt[messageType] = true
 		}
 		if len(accepted) > 0 && accepted[0].At.After(firstFailed[id]) {

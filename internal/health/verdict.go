@@ -130,7 +130,8 @@ func moreSevere(a, b tally.Severity) bool {
 
 // fail notes that messages as such don't get through.
 func (v *Verdict) fail(cause Cause, t tally.Trouble) {
-	v.Cause, t.Severity = cause, tally.Critical
+	v.Cause = cause
+	t.Severity = tally.Critical
 	v.raise(inbox.HealthFailing)
 	v.trouble(t)
 }

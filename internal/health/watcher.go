@@ -159,7 +159,8 @@ func (w *Watcher) Turn(ctx context.Context, latest *Assessed) (critical bool, er
 		}
 		t := troubles[subject]
 		if next, ok := w.trackers[subject].Follow(open[subject], t.Trouble, w.cfg.Clock()); ok {
-			next.Subject, next.Name = subject, t.Name
+			next.Subject = subject
+			next.Name = t.Name
 			changed = append(changed, next)
 		}
 	}

@@ -73,7 +73,8 @@ func (db *DB) startJob(ctx context.Context, conn pg.Conn, j *inbox.Job) error {
 			return err
 		}
 	}
-	scan, parked := scanFilter(j), j.Action != inbox.JobReplay
+	scan := scanFilter(j)
+	parked := j.Action != inbox.JobReplay
 	err := conn.QueryRow(ctx, readJobStart, pg.Planned, pgx.StrictNamedArgs{
 		"first": first, "parked": parked, "unfinished": parked && len(scan.Also) > 0, "handler": scan.HandlerID,
 	}).Scan(&j.CreatedAt, &j.Fence, &j.Top, &j.Bottom)
@@ -82,7 +83,9 @@ func (db *DB) startJob(ctx context.Context, conn pg.Conn, j *inbox.Job) error {
 		j.Bottom = min(j.Top, max(j.Bottom, slices.Min(j.Filter.Messages)))
 	}
 	// Oldest first, so that messages with the same ordering key are replayed or retried in order.
-	j.Status, j.Cursor, j.Filter.OldestFirst = inbox.JobRunning, 0, true
+	j.Status = inbox.JobRunning
+	j.Cursor = 0
+	j.Filter.OldestFirst = true
 	return err
 }
 
@@ -159,7 +162,8 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 	}
 	type group struct{ handler, messageType string }
 	groups := make(map[group]int)
-	started, limit := time.Now(), planTime
+	started := time.Now()
+	limit := planTime
 	if j.Filter.Missed {
 		limit = planMissedTime
 	}
@@ -222,7 +226,8 @@ func (db *DB) countUnfinished(ctx context.Context, j *inbox.Job, started time.Ti
 		{Status: inbox.Processing},
 	}
 	filter, total := j.Filter, 0
-	filter.Status, filter.Also = counts[0].Status, nil
+	filter.Status = counts[0].Status
+	filter.Also = nil
 	for _, c := range counts[1:] {
 		filter.Also = append(filter.Also, c.Status)
 	}
@@ -239,7 +244,8 @@ func (db *DB) countUnfinished(ctx context.Context, j *inbox.Job, started time.Ti
 					continue
 				}
 				c := &counts[i]
-				c.Deliveries, total = c.Deliveries+1, total+1
+				c.Deliveries = c.Deliveries + 1
+				total = total + 1
 				if c.NextRetryTime.IsZero() || d.NextRetryTime.Before(c.NextRetryTime) {
 					c.NextRetryTime = d.NextRetryTime
 				}

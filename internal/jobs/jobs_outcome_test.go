@@ -39,7 +39,8 @@ func (f *fixture) wantOutcome(t *testing.T, job int64, want inbox.JobOutcome, wa
 			fmt.Sprintf("%d %s %s|%d|%s|%s", p.Deliveries, p.Obstacle, p.Handler, p.ResponseStatus, p.Error,
 				p.ResponseBody))
 	}
-	got.Problems, got.CountedAt = nil, time.Time{}
+	got.Problems = nil
+	got.CountedAt = time.Time{}
 	if !reflect.DeepEqual(got, want) || !slices.Equal(problems, wantProblems) {
 		t.Errorf("the outcome is %+v %q, want %+v %q", got, problems, want, wantProblems)
 	}
@@ -91,7 +92,8 @@ func TestJobOutcome(t *testing.T) {
 	for _, c := range again {
 		f.answer(t, c, inbox.VerdictDone, 200)
 	}
-	want.Delivered, want.Failed = 3, 0
+	want.Delivered = 3
+	want.Failed = 0
 	f.wantOutcome(t, job, want, problems[1])
 
 	f.Exec(t, `DELETE FROM outcome`)
@@ -199,8 +201,10 @@ func TestReplayOfMissedMessages(t *testing.T) {
 	f.Exec(t, `UPDATE handler SET sources = '{shop}', message_types = '{paid}' WHERE id = $1`, late)
 	elsewhere := f.Value(t, `INSERT INTO source (name, provider) VALUES ('other', 'none') RETURNING id`)
 	f.ReadVersion(t)
-	unrouted, had := f.NewMessage("unrouted"), f.NewMessage("had")
-	otherType, otherSource := f.NewMessage("type"), f.NewMessage("source")
+	unrouted := f.NewMessage("unrouted")
+	had := f.NewMessage("had")
+	otherType := f.NewMessage("type")
+	otherSource := f.NewMessage("source")
 	unrouted.Routes, had.Routes[0].HandlerID, otherType.MessageType, otherSource.SourceID = nil, late, "sent", elsewhere
 	f.MustInsert(t, f.Keyed("routed", "k"), unrouted, had, otherType, otherSource)
 	f.MustInsert(t, f.Keyed("duplicate", "k"))
@@ -241,7 +245,8 @@ func BenchmarkJobOutcome(b *testing.B) {
 	if err := db.CreateJob(b.Context(), inbox.Actor{}, &job); err != nil {
 		b.Fatal(err)
 	}
-	job.Status, job.Moved = inbox.JobEnded, 1_000_000
+	job.Status = inbox.JobEnded
+	job.Moved = 1_000_000
 	_, err = conn.Exec(b.Context(), `
 WITH moved AS (
     INSERT INTO job_delivery (id, handler_id, job_id, claim_seq, replay_no)

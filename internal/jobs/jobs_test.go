@@ -221,7 +221,8 @@ func TestJobReplays(t *testing.T) {
 	for _, key := range []string{"order 1", "order 10", "Order 1", "order 1 ", "order%", "order_1"} {
 		for _, source := range []int64{f.SourceID, second} {
 			m := f.NewMessage(fmt.Sprint(key, " of ", source))
-			m.SourceID, m.BizKey = source, key
+			m.SourceID = source
+			m.BizKey = key
 			m.Routes = append(m.Routes, inbox.Route{HandlerID: alike, MaxRetryCount: 2})
 			messages = append(messages, m)
 		}
@@ -332,7 +333,8 @@ func TestJobReplaysUnrouted(t *testing.T) {
 		t.Errorf("the plan is %+v, and nobody subscribes", plan)
 	}
 	named := job
-	named.ToHandler, named.Filter.MessageID = f.HandlerID, "m3"
+	named.ToHandler = f.HandlerID
+	named.Filter.MessageID = "m3"
 	if ended := f.RunJob(t, f.MustCreateJob(t, named).ID, 2); storetest.JobCounts(ended) != [3]int64{1, 1, 0} {
 		t.Errorf("the job to a named handler is %+v", ended)
 	}
@@ -350,7 +352,8 @@ func TestJobReplaysUnrouted(t *testing.T) {
 func TestPlanIsWhatTheJobDoes(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	other, gone := f.AddHandler(t, "other"), f.AddHandler(t, "gone")
+	other := f.AddHandler(t, "other")
+	gone := f.AddHandler(t, "gone")
 	f.ReadVersion(t)
 	var messages []inbox.Message
 	for i := range 40 {
@@ -427,7 +430,8 @@ func TestJobKeepsOrder(t *testing.T) {
 		job := inbox.Job{Action: action, Filter: inbox.Filter{HandlerID: f.HandlerID}}
 		result := storetest.Permanent
 		if action == inbox.JobReplay {
-			job.Filter.Status, result = inbox.Done, storetest.Done
+			job.Filter.Status = inbox.Done
+			result = storetest.Done
 		}
 		deliver := func(how func(inbox.Claim) inbox.Result) (order []int64) {
 			for claims := f.MustClaim(t, 10); len(claims) > 0; claims = f.MustClaim(t, 10) {

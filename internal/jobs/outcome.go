@@ -160,9 +160,14 @@ func (t *jobTally) next() (index int, read time.Time) {
 func (t *jobTally) sum() *inbox.JobOutcome {
 	sum := &inbox.JobOutcome{Uncounted: t.job.Moved}
 	for _, c := range t.chunks {
-		sum.Delivered, sum.Failed, sum.Parked = sum.Delivered+c.Delivered, sum.Failed+c.Failed, sum.Parked+c.Parked
-		sum.Pending, sum.Held, sum.Expired = sum.Pending+c.Pending, sum.Held+c.Held, sum.Expired+c.Expired
-		sum.MarkedDone, sum.Discarded = sum.MarkedDone+c.MarkedDone, sum.Discarded+c.Discarded
+		sum.Delivered = sum.Delivered + c.Delivered
+		sum.Failed = sum.Failed + c.Failed
+		sum.Parked = sum.Parked + c.Parked
+		sum.Pending = sum.Pending + c.Pending
+		sum.Held = sum.Held + c.Held
+		sum.Expired = sum.Expired + c.Expired
+		sum.MarkedDone = sum.MarkedDone + c.MarkedDone
+		sum.Discarded = sum.Discarded + c.Discarded
 		sum.Superseded += c.Superseded
 		sum.FirstAttemptFailed += c.FirstAttemptFailed
 		sum.Uncounted = max(sum.Uncounted-c.deliveries, 0)
@@ -311,7 +316,8 @@ func (db *DB) countChunk(ctx context.Context, t *jobTally, index int) error {
 		&c.CountedAt, &failed, &p.Obstacle, &p.Deliveries, &p.Example.Message, &p.Example.Handler, &p.SourceID,
 		&p.Handler, &p.Class, &p.ResponseStatus, &p.Error, &p.ResponseBody,
 	}, func() error {
-		c.deliveries, c.FirstAttemptFailed = c.deliveries+p.Deliveries, c.FirstAttemptFailed+failed
+		c.deliveries = c.deliveries + p.Deliveries
+		c.FirstAttemptFailed = c.FirstAttemptFailed + failed
 		*cmp.Or(counts[p.Obstacle], obstacles[p.Obstacle]) += p.Deliveries
 		if obstacles[p.Obstacle] != nil {
 			c.Problems = append(c.Problems, p)
@@ -322,7 +328,8 @@ func (db *DB) countChunk(ctx context.Context, t *jobTally, index int) error {
 		return err
 	}
 	c.Discarded += c.Superseded
-	c.Problems, c.read = largestProblems(c.Problems), time.Now()
+	c.Problems = largestProblems(c.Problems)
+	c.read = time.Now()
 	if index == len(t.chunks) {
 		t.chunks = append(t.chunks, c)
 	}

@@ -68,7 +68,8 @@ func (db *DB) selectForJob(
 			return false
 		}
 		var items []inbox.JobItem
-		if items, failed = itemsOf(m); failed != nil {
+		items, failed = itemsOf(m)
+		if failed != nil {
 			return true
 		}
 		if len(items) > 0 {
@@ -81,9 +82,12 @@ func (db *DB) selectForJob(
 	searched, next, err := browse.Scan(ctx, db.pool, filter, first, before, limit, matcher.Find(), take)
 	undecided, failure := matcher.Undecided(searched)
 	unsearched, detail := matcher.Unsearched(searched)
-	s.Next, plan.Searched = next, plan.Searched+searched
-	plan.Undecided, plan.Failure = plan.Undecided+undecided, cmp.Or(plan.Failure, failure)
-	plan.Unsearched, plan.UnsearchedDetail = plan.Unsearched+unsearched, cmp.Or(plan.UnsearchedDetail, detail)
+	s.Next = next
+	plan.Searched = plan.Searched + searched
+	plan.Undecided = plan.Undecided + undecided
+	plan.Failure = cmp.Or(plan.Failure, failure)
+	plan.Unsearched = plan.Unsearched + unsearched
+	plan.UnsearchedDetail = cmp.Or(plan.UnsearchedDetail, detail)
 	return s, cmp.Or(err, failed)
 }
 
@@ -214,7 +218,8 @@ func (db *DB) MoveForJob(ctx context.Context, j *inbox.Job, page inbox.JobPage) 
 		moved = 0
 		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
 			tag, err := tx.Exec(ctx, lockJob, pg.Planned, pgx.StrictNamedArgs{"id": j.ID, "cursor": j.Cursor})
-			if gone = err == nil && tag.RowsAffected() == 0; gone || err != nil {
+			gone = err == nil && tag.RowsAffected() == 0
+			if gone || err != nil {
 				return err
 			}
 			if selected > 0 && page.Refused == "" {

@@ -187,7 +187,9 @@ func (j *Runner) page(ctx context.Context, job *inbox.Job) (acted bool, err erro
 		return false, err
 	}
 	j.done(job, page, moved)
-	work.Messages, work.cursor, work.pageSize = work.Messages[n:], page.Cursor, min(2*work.pageSize, jobPage)
+	work.Messages = work.Messages[n:]
+	work.cursor = page.Cursor
+	work.pageSize = min(2*work.pageSize, jobPage)
 	if len(work.Messages) == 0 {
 		delete(j.working, job.ID)
 	}
@@ -268,7 +270,8 @@ func (j *Runner) fitting(ctx context.Context, job *inbox.Job, work *jobWork) (in
 			}
 		}
 		// A message is never split, so a page may exceed its size by the deliveries of one message.
-		if n += len(m.Items); n >= most {
+		n += len(m.Items)
+		if n >= most {
 			return i + 1, nil
 		}
 	}

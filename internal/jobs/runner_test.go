@@ -38,7 +38,8 @@ func (f *jobFake) SelectForJob(_ context.Context, j *inbox.Job, limit int) (s in
 	f.selects++
 	for id := j.Cursor + 1; id < j.Top && len(s.Messages) < limit; id++ {
 		s.Messages = append(s.Messages, inbox.JobMessage{ID: id, Items: []inbox.JobItem{{HandlerID: f.handler(id)}}})
-		if s.Next = id; id == j.Top-1 {
+		s.Next = id
+		if id == j.Top-1 {
 			s.Next = 0
 		}
 	}
@@ -107,7 +108,8 @@ type testRunner struct {
 }
 
 func newTestJobs(store jobs.Store, leading func() bool) (r testRunner, ready *int) {
-	r.metrics, ready = prometheus.NewRegistry(), new(int)
+	r.metrics = prometheus.NewRegistry()
+	ready = new(int)
 	r.Runner = jobs.NewRunner(jobs.Config{
 		Store: store, Leading: leading, Ready: func() { *ready++ }, Registerer: r.metrics,
 	})
@@ -177,7 +179,8 @@ func (f slowJobs) RunningJobs(ctx context.Context) ([]inbox.Job, error) {
 func TestJobsOnlyWhileLeading(t *testing.T) { synctest.Test(t, jobsOnlyWhileLeading) }
 
 func jobsOnlyWhileLeading(t *testing.T) {
-	f, started := newJobFake(1000), time.Now()
+	f := newJobFake(1000)
+	started := time.Now()
 	leading := func() bool { return time.Since(started).Truncate(2*time.Second) == 10*time.Second }
 	r, _ := newTestJobs(slowJobs{f}, leading)
 	go func() { _ = r.Run(t.Context()) }()
@@ -216,7 +219,8 @@ func TestJobsLeaveRoom(t *testing.T) {
 
 	// A job that ends deliveries needs no free capacity, and can unblock other deliveries.
 	f = newJobFake(20)
-	f.job.Action, f.room[1] = inbox.JobDiscard, 0
+	f.job.Action = inbox.JobDiscard
+	f.room[1] = 0
 	r, ready := newTestJobs(f, yes)
 	_, _ = r.turn(t.Context())
 	if f.job.Status != inbox.JobEnded || *ready != 1 {
@@ -268,7 +272,8 @@ func TestJobsOutlastTheDatabase(t *testing.T) {
 		}
 	}
 	// A commit with an unknown outcome did succeed, as the job's row shows.
-	f.err, f.job.Cursor = nil, 100
+	f.err = nil
+	f.job.Cursor = 100
 	for range 20 {
 		_, _ = r.turn(t.Context())
 	}

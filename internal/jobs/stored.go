@@ -39,7 +39,8 @@ func (db *DB) encodeFilter(j *inbox.Job) (_ json.RawMessage, err error) {
 	stored := storedFilter{Filter: j.Filter, Targets: j.Targets, SearchedBy: j.Search.By}
 	if j.Search.By != nil {
 		search, _ := json.Marshal(j.Search) // strings always marshal
-		if stored.Search = string(search); !db.keys.Empty() {
+		stored.Search = string(search)
+		if !db.keys.Empty() {
 			if stored.Search, err = db.keys.Seal(stored.Search, jobSearch); err != nil {
 				return nil, err
 			}
@@ -53,7 +54,9 @@ func (db *DB) encodeFilter(j *inbox.Job) (_ json.RawMessage, err error) {
 func (db *DB) decodeFilter(column []byte, j *inbox.Job) bool {
 	var stored storedFilter
 	err := decodeStrictly(column, &stored)
-	j.Filter, j.Targets, j.Search.By = stored.Filter, stored.Targets, stored.SearchedBy
+	j.Filter = stored.Filter
+	j.Targets = stored.Targets
+	j.Search.By = stored.SearchedBy
 	if err != nil || stored.SearchedBy == nil || j.Status != inbox.JobRunning {
 		return err == nil
 	}

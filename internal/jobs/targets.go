@@ -14,7 +14,9 @@ import (
 func scanFilter(j *inbox.Job) inbox.Filter {
 	f := j.Filter
 	if j.Targets != nil && j.Action != inbox.JobReplay {
-		f.Status, f.Also, f.HandlerID = inbox.ManualRequired, nil, 0
+		f.Status = inbox.ManualRequired
+		f.Also = nil
+		f.HandlerID = 0
 		if j.Action == inbox.JobRetry {
 			f.Also = []inbox.Status{inbox.Failed}
 		}
@@ -27,7 +29,7 @@ func appliesTo(action inbox.JobAction, status inbox.Status) bool {
 	if action == inbox.JobReplay {
 		return status.Finished()
 	}
-	return status == inbox.ManualRequired || status == inbox.Failed && action == inbox.JobRetry
+	return status == inbox.ManualRequired || (status == inbox.Failed && action == inbox.JobRetry)
 }
 
 // targetItems is like jobItems, for a job with targets.
@@ -46,7 +48,7 @@ func (db *DB) targetItems(
 	}
 	// A duplicate repeats a business fact, so it is replayed only if the operator has asked for it.
 	asked := f.Status != "" || f.Messages != nil
-	if j.Action == inbox.JobReplay && (m.Status == inbox.Unrouted || m.Status == inbox.Duplicate && asked) {
+	if j.Action == inbox.JobReplay && (m.Status == inbox.Unrouted || (m.Status == inbox.Duplicate && asked)) {
 		return db.firstItems(ctx, j, m, registered)
 	}
 	var items []inbox.JobItem

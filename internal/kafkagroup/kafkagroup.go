@@ -73,7 +73,7 @@ func memberOf(s *inbox.Source) (member, bool) {
 		return member{}, false
 	}
 	u, err := inbox.ParseQueueURL(s.Queue)
-	if err != nil || u.Scheme != "kafka" && u.Scheme != "kafka+tls" {
+	if err != nil || (u.Scheme != "kafka" && u.Scheme != "kafka+tls") {
 		return member{}, false
 	}
 	m := member{

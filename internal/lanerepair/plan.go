@@ -24,7 +24,7 @@ func (m *member) inFlight() bool { return m.status == inbox.Processing }
 
 // staysHead reports whether the delivery can't go back to waiting.
 func (m *member) staysHead() bool {
-	return m.inFlight() || m.isHead && m.status == inbox.ManualRequired
+	return m.inFlight() || (m.isHead && m.status == inbox.ManualRequired)
 }
 
 func (m *member) isWrong() bool { return m.stranded || m.from != m.to }
@@ -117,7 +117,8 @@ func (p *plan) changes() delivery.Rebuilt {
 	for lane, m := range p.heads {
 		head := delivery.Head{Lane: lane}
 		if m != nil {
-			head.Message, head.Moved = m.Message, m.from != m.to
+			head.Message = m.Message
+			head.Moved = m.from != m.to
 		}
 		changes.Heads = append(changes.Heads, head)
 	}

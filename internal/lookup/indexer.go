@@ -60,7 +60,8 @@ func (x *Indexer) Turn(ctx context.Context) (advanced bool, err error) {
 	cancel()
 	for i := range unfinished {
 		failure := x.step(ctx, &unfinished[i])
-		if advanced = advanced || failure == nil; failure != nil && ctx.Err() == nil {
+		advanced = advanced || failure == nil
+		if failure != nil && ctx.Err() == nil {
 			err = errors.Join(err, x.report(ctx, &unfinished[i], pg.MapError(failure)))
 		}
 	}

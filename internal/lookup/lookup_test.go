@@ -160,7 +160,9 @@ INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash) VALUES
 	if err != nil {
 		t.Fatal(err)
 	}
-	batch, version, inserted := []inbox.Message{f.order(t, "slow", "123")}, f.Version, make(chan error)
+	batch := []inbox.Message{f.order(t, "slow", "123")}
+	version := f.Version
+	inserted := make(chan error)
 	go func() {
 		_, err := f.Insert(t.Context(), version, batch)
 		inserted <- err

@@ -100,7 +100,7 @@ func examineAll(ctx context.Context, conn pg.Conn, keys OwnKeys) (unfinished boo
 }
 
 func (s *suspect) hasNews() bool {
-	return s.IsNew || s.state == inOrder || s.state == broken && !s.IsReported
+	return s.IsNew || s.state == inOrder || (s.state == broken && !s.IsReported)
 }
 
 // examine sets the state of each suspect, and stores it. It forgets those that are in order.
@@ -112,7 +112,8 @@ func examine(ctx context.Context, conn pg.Conn, keys OwnKeys, page []*suspect) e
 		return err
 	}
 	for _, s := range page {
-		if s.judge(); s.state != broken {
+		s.judge()
+		if s.state != broken {
 			continue
 		}
 		// Fewer messages may be needed, or none, depending on their objects. Only their bodies tell those.

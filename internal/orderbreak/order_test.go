@@ -11,7 +11,8 @@ import (
 // accepted parses acceptances in their order, such as "2 1@9": message 2, and then message 1 with the event time 9.
 func accepted(text string) (all []acceptance) {
 	for i, word := range strings.Fields(text) {
-		a, hour := acceptance{At: time.Unix(int64(i+1), 0)}, int64(0)
+		a := acceptance{At: time.Unix(int64(i+1), 0)}
+		hour := int64(0)
 		if n, _ := fmt.Sscanf(word, "%d@%d", &a.Message, &hour); n == 2 {
 			a.EventTime = time.Unix(hour*3600, 0)
 		}
@@ -31,7 +32,7 @@ func TestExplain(t *testing.T) {
 		"1@2 2@1": "message 1, which arrived earlier but has a later event time",
 	} {
 		all := accepted(order)
-		if got := explain(all[len(all)-1], all); !strings.HasSuffix(got, want) || want == "" && got != "" {
+		if got := explain(all[len(all)-1], all); !strings.HasSuffix(got, want) || (want == "" && got != "") {
 			t.Errorf("after %s, explain = %q, want %q", order, got, want)
 		}
 	}

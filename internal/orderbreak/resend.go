@@ -70,7 +70,7 @@ func withoutHarmful(latest []acceptance) (safe []acceptance) {
 		isErased := func(b acceptance) bool { return b.IsErased }
 		isOutdated := slices.ContainsFunc(latest[:i], isNewer)
 		isBehindErased := i < len(latest)-1 && slices.ContainsFunc(latest[i:], isErased)
-		if i == 0 || !isOutdated && !isBehindErased {
+		if i == 0 || (!isOutdated && !isBehindErased) {
 			safe = append(safe, a)
 		}
 	}

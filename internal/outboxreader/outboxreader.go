@@ -67,7 +67,8 @@ func (g *Guard) Admit(ctx context.Context, length time.Duration) error {
 	}
 	l := lease{parseOwner(owner), expires, now}
 	v, s, err := g.decide(ctx, l)
-	if g.inboxDown = err != nil; g.inboxDown {
+	g.inboxDown = err != nil
+	if g.inboxDown {
 		if g.watch.reading && g.owner.Load() != nil {
 			return nil
 		}
@@ -103,7 +104,8 @@ func (g *Guard) decide(ctx context.Context, l lease) (v verdict, s standing, err
 	if s, err = readStanding(ctx, g.db, g.watch.source, l.owner); err != nil {
 		return wait, s, err
 	}
-	switch v = g.watch.see(l, &s); {
+	v = g.watch.see(l, &s)
+	switch {
 	case v == hold && !s.Held:
 		err = saveHeld(ctx, g.db, g.watch.source)
 	case g.watch.reading && (!s.Admitted || s.Held):

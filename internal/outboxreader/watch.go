@@ -63,7 +63,8 @@ func (w *watch) see(l lease, s *standing) verdict {
 	ours := s.OwnerReports || l.owner.Instance == w.instance
 	w.record(l, s, ours)
 	if w.olderHasIt(s) {
-		w.reading, w.headStartTo = false, time.Time{}
+		w.reading = false
+		w.headStartTo = time.Time{}
 		return standBy
 	}
 	if !w.reading {
@@ -89,7 +90,8 @@ func (w *watch) record(l lease, s *standing, ours bool) {
 	if ours || !l.live() {
 		w.renewals = 0
 	} else if !first && l.expires.After(w.last.expires) {
-		if w.renewals++; w.renewals >= renewalsToReport {
+		w.renewals++
+		if w.renewals >= renewalsToReport {
 			w.sharedUntil = l.now.Add(reportFor)
 		}
 	}

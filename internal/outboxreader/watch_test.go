@@ -99,10 +99,12 @@ func TestVerdicts(t *testing.T) {
 		"the outbox's clock was set back": {lease: func(int) time.Time { return at(3600) }, want: reads},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, s := watch{instance: "own", source: 2}, test.standing
+			w := watch{instance: "own", source: 2}
+			s := test.standing
 			var got []change
 			for now := range 60 {
-				if s.Now = at(now); test.counts {
+				s.Now = at(now)
+				if test.counts {
 					s.OwnerCountedAt = s.Now
 				}
 				v := w.see(lease{test.owner, test.lease(now), at(now)}, &s)

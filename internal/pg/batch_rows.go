@@ -40,7 +40,8 @@ func (r *batchRows) Next() bool {
 func (r *batchRows) Close() {
 	if r.results != nil {
 		r.Rows.Close()
-		r.err, r.results = r.results.Close(), nil
+		r.err = r.results.Close()
+		r.results = nil
 	}
 }
 

@@ -25,12 +25,15 @@ CROSS JOIN LATERAL (
 
 // QueryMessages reads columns of the claimed messages. There must be at least one claim.
 func QueryMessages(ctx context.Context, conn Conn, columns string, claims []inbox.Claim) (pgx.Rows, error) {
-	ids, received := make([]int64, len(claims)), make([]time.Time, len(claims))
+	ids := make([]int64, len(claims))
+	received := make([]time.Time, len(claims))
 	for i, c := range claims {
 		ids[i], received[i] = c.Message, c.ReceivedAt
 	}
-	first, last := slices.MinFunc(received, time.Time.Compare).UTC(), slices.MaxFunc(received, time.Time.Compare).UTC()
-	from, to := first.Format(time.DateOnly), last.AddDate(0, 0, 1).Format(time.DateOnly)
+	first := slices.MinFunc(received, time.Time.Compare).UTC()
+	last := slices.MaxFunc(received, time.Time.Compare).UTC()
+	from := first.Format(time.DateOnly)
+	to := last.AddDate(0, 0, 1).Format(time.DateOnly)
 	args := pgx.StrictNamedArgs{"ids": ids, "received": received}
 	return QueryKept(ctx, conn, fmt.Sprintf(readMessages, columns, from, to), args)
 }

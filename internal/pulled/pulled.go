@@ -62,7 +62,8 @@ func (p *Response) Decode(text []byte) error {
 func cutBodies(text []byte) (rest []byte, bodies [][]byte) {
 	for {
 		before, after, found := bytes.Cut(text, []byte(bodyField))
-		if rest = append(rest, before...); !found {
+		rest = append(rest, before...)
+		if !found {
 			return rest, bodies
 		}
 		encoded, after, _ := bytes.Cut(after, []byte(`"`))

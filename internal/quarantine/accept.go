@@ -58,7 +58,8 @@ func (db *DB) Accept(
 			stored, err = a.store(ctx, tx)
 			return err
 		})
-		if gone = errors.Is(err, pgx.ErrNoRows); gone {
+		gone = errors.Is(err, pgx.ErrNoRows)
+		if gone {
 			return nil // the connection is fine
 		}
 		return err
@@ -220,7 +221,8 @@ func (a *acceptance) storeApart(
 	}
 	list := make([]inbox.DifferentBodies, 0, len(counted))
 	for id, d := range counted {
-		d.SourceID, d.MessageID = a.messages[0].SourceID, id
+		d.SourceID = a.messages[0].SourceID
+		d.MessageID = id
 		list = append(list, d)
 	}
 	return rest, a.core.CountDifferentBodies(ctx, tx, list)

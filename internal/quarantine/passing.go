@@ -57,7 +57,8 @@ func (r *Reviewer) Task() periodic.Task {
 }
 
 func (r *Reviewer) review(ctx context.Context) error {
-	snapshot, began := r.Snapshot(), r.Clock()
+	snapshot := r.Snapshot()
+	began := r.Clock()
 	var changed []int64
 	for _, s := range snapshot.Sources {
 		if s.TakesRequests() && s.SecretFault == "" && !r.reviewed[s.ID].Equal(s.UpdatedAt) {
@@ -93,7 +94,8 @@ func (r *Reviewer) reviewSource(ctx context.Context, source int64) error {
 			return err
 		}
 		for _, v := range page {
-			if after = v.ID; v.Refused == "" && v.RefusedFor != RefusedByDatabase {
+			after = v.ID
+			if v.Refused == "" && v.RefusedFor != RefusedByDatabase {
 				passing = append(passing, v.ID)
 			}
 		}

@@ -13,7 +13,8 @@ import (
 func TestQueueRefusal(t *testing.T) {
 	t.Parallel()
 	const cause = "the key can't be used"
-	f, ctx := storetest.New(t), t.Context()
+	f := storetest.New(t)
+	ctx := t.Context()
 	refusals := relaystate.NewRefusals(f.DB.Pool())
 	must := func(err error) {
 		t.Helper()
@@ -29,7 +30,8 @@ func TestQueueRefusal(t *testing.T) {
 		got, err := refusals.QueueRefusal(ctx, source.ID)
 		must(err)
 		_, problem, err = f.QueueLease(ctx, source.ID, "a", time.Hour)
-		if must(err); got != wantCause || !strings.HasSuffix(problem, wantCause) || wantCause == "" && problem != "" {
+		must(err)
+		if got != wantCause || !strings.HasSuffix(problem, wantCause) || (wantCause == "" && problem != "") {
 			t.Errorf("%s, the refusal is %q and the problem %q, want %q", when, got, problem, wantCause)
 		}
 		return problem

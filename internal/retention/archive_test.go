@@ -27,8 +27,12 @@ FROM inbox_message AS m WHERE NOT EXISTS (SELECT FROM delivery AS d WHERE d.id =
 func TestRestoreBringsBackAllColumns(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	full, lost := f.NewMessage("full"), f.NewMessage("lost")
-	full.EventTime, full.BizKey, full.OrderingKey, full.ContentType = time.Now(), "order 1", "customer 1", "text/plain"
+	full := f.NewMessage("full")
+	lost := f.NewMessage("lost")
+	full.EventTime = time.Now()
+	full.BizKey = "order 1"
+	full.OrderingKey = "customer 1"
+	full.ContentType = "text/plain"
 	full.Headers, full.Body, lost.Routes = []byte("X-Id: \xe9\r\n"), []byte("\xff\x00 body"), nil
 	f.MustInsert(t, full, lost, f.NewMessage("late"), f.NewMessage("parked"))
 	for i, c := range f.MustClaim(t, 10) {
@@ -78,7 +82,8 @@ func TestRestoreBringsBackAllColumns(t *testing.T) {
 	}
 	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
 	f.Exec(t, `UPDATE partition_expiry SET again_at = now()`) // a day later
-	if f.Retain(t); f.MessageIDs(t) != "parked" {
+	f.Retain(t)
+	if f.MessageIDs(t) != "parked" {
 		t.Errorf("there are %q, want what was restored gone again", f.MessageIDs(t))
 	}
 

@@ -128,7 +128,8 @@ func (db *DB) RemoveDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64,
 }
 
 func (db *DB) removeDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error) {
-	table, partition := quoteName(day.Table), quoteName(day.Partition)
+	table := quoteName(day.Table)
+	partition := quoteName(day.Partition)
 	if day.Attached && !day.Detaching {
 		if kept, err = db.emptyDay(ctx, day); err != nil || kept > 0 {
 			return kept, err
@@ -185,7 +186,8 @@ func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, 
 		}
 		keep := fmt.Sprintf(keepUnfinished, partition, inbox.MaxUnfinished+1, keptIn(day))
 		tag, err := tx.Exec(ctx, keep, pg.Planned, pgx.StrictNamedArgs{"keep": day.Keep})
-		if kept = tag.RowsAffected(); err != nil {
+		kept = tag.RowsAffected()
+		if err != nil {
 			return err
 		}
 		if kept > inbox.MaxUnfinished {
@@ -251,7 +253,7 @@ func busyOr(err error) error {
 		return err
 	}
 	pgErr, ok := errors.AsType[*pgconn.PgError](err)
-	if errors.Is(err, context.DeadlineExceeded) || pg.LockRefused(err) || ok && pgErr.Code == "57014" {
+	if errors.Is(err, context.DeadlineExceeded) || pg.LockRefused(err) || (ok && pgErr.Code == "57014") {
 		return inbox.ErrBusy
 	}
 	return pg.MapError(err)

@@ -26,7 +26,9 @@ SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relname ~ '_[0-9]{8}$'
 func TestRetentionKeepsUnfinishedWork(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	lost, once, stuck := f.NewMessage("unrouted"), f.NewMessage("taken"), f.NewMessage("parked")
+	lost := f.NewMessage("unrouted")
+	once := f.NewMessage("taken")
+	stuck := f.NewMessage("parked")
 	lost.Routes, once.BizKey, stuck.BizKey = nil, "order 1", "order 2"
 	f.MustInsert(t, once, stuck, lost)
 	for _, c := range f.MustClaim(t, 10) {
@@ -76,7 +78,8 @@ func TestRetentionKeepsUnfinishedWork(t *testing.T) {
 		t.Errorf("once all is finished there are %q and %d old partitions, kept %q", f.MessageIDs(t),
 			f.oldPartitions(t), kept)
 	}
-	if f.MustSweep(t, inbox.SweptKeys, 0); f.Value(t, `SELECT count(*) FROM inbox_key`) != 0 {
+	f.MustSweep(t, inbox.SweptKeys, 0)
+	if f.Value(t, `SELECT count(*) FROM inbox_key`) != 0 {
 		t.Error("the last key has not gone after its message")
 	}
 	f.CheckClean(t)
@@ -229,8 +232,10 @@ func TestSweepAuditAndJobs(t *testing.T) {
 		t.Errorf("%d entries of the audit were deleted, want 3", n)
 	}
 	// A job may have many deliveries, so they go page by page before it does.
-	moves, early := f.MustSweep(t, inbox.SweptMoves, 1), f.MustSweep(t, inbox.SweptJobs, 1)
-	skips, jobs := f.MustSweep(t, inbox.SweptSkips, 1), f.MustSweep(t, inbox.SweptJobs, 1)
+	moves := f.MustSweep(t, inbox.SweptMoves, 1)
+	early := f.MustSweep(t, inbox.SweptJobs, 1)
+	skips := f.MustSweep(t, inbox.SweptSkips, 1)
+	jobs := f.MustSweep(t, inbox.SweptJobs, 1)
 	if moves != 2 || early != 0 || skips != 3 || jobs != 1 {
 		t.Errorf("deleted were %d moves, %d jobs too early, %d skips and %d jobs, want 2, 0, 3 and 1",
 			moves, early, skips, jobs)

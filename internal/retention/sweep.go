@@ -56,7 +56,8 @@ func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.
 			return err
 		}
 		sweep.Deleted, sweep.Kept = sweep.Deleted+tag.RowsAffected(), sweep.Kept+past-tag.RowsAffected()
-		if sweep.Done = last; !last {
+		sweep.Done = last
+		if !last {
 			return nil
 		}
 		if sweep.Kept > 0 {
@@ -201,7 +202,8 @@ func (db *DB) Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep
 		if err := tx.QueryRow(ctx, sweeps[table].page, pg.Planned, args).Scan(&deleted); err != nil {
 			return err
 		}
-		sweep.Deleted, sweep.Done = sweep.Deleted+deleted, last
+		sweep.Deleted = sweep.Deleted + deleted
+		sweep.Done = last
 		return nil
 	})
 	if err != nil {

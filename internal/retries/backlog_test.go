@@ -72,7 +72,8 @@ func (b *backlogRun) slots(s *sender) int {
 func (b *backlogRun) fill(s *sender) {
 	for !b.paused && s.inFlight < b.slots(s) {
 		s.inFlight++
-		request, result := s.rise.Send(&b.settings, b.app.bytes, b.time()), b.answer()
+		request := s.rise.Send(&b.settings, b.app.bytes, b.time())
+		result := b.answer()
 		b.after(result.Duration, func() {
 			b.count(result)
 			s.limit.Observe(&b.settings, result, s.inFlight > 1, b.time())
@@ -95,7 +96,8 @@ func (w *world) freeSlot(rise *retries.Rise, r *inbox.Result, free func()) {
 
 func (b *backlogRun) count(r *inbox.Result) {
 	if r.Verdict == inbox.VerdictDone {
-		b.accepted, b.inARow = b.accepted+1, 0
+		b.accepted = b.accepted + 1
+		b.inARow = 0
 		return
 	}
 	b.failed, b.inARow, b.mostInARow = b.failed+1, b.inARow+1, max(b.mostInARow, b.inARow+1)
@@ -132,7 +134,8 @@ func (b *backlogRun) answer() *inbox.Result {
 	if app.workers > 0 {
 		worker := slices.Index(b.workerFree, slices.Min(b.workerFree))
 		wait := max(b.workerFree[worker]-b.now, 0)
-		b.queued, takes = b.queued+wait, takes+wait
+		b.queued = b.queued + wait
+		takes = takes + wait
 		b.workerFree[worker] = b.now + takes
 	}
 	b.open, b.mostOpen = b.open+1, max(b.mostOpen, b.open+1)

@@ -89,14 +89,14 @@ func (l *Lane) candidateAt(h *Handler, i int, b *barrier) candidate {
 // passing would break the order.
 func (l *Lane) IsBlockedBy(d *Delivery) bool {
 	askedToWait := !d.AskedUntil.IsZero() && d.Failure.IsAnswer()
-	return !d.HasFailed() || askedToWait && !l.wasPassed(d)
+	return !d.HasFailed() || (askedToWait && !l.wasPassed(d))
 }
 
 // countsAsFirstAttempt reports whether d gets the milder conditions. A young retry gets them too, if the handler has
 // accepted anything since the lane began to fail. Otherwise a message that failed once by chance could wait for an
 // hour, which is how long an old bad message ahead of it may pause.
 func (l *Lane) countsAsFirstAttempt(h *Handler, d *Delivery) bool {
-	return !d.HasFailed() || d.hasYoungRetry() && h.AcceptedAt.After(l.firstFailed())
+	return !d.HasFailed() || (d.hasYoungRetry() && h.AcceptedAt.After(l.firstFailed()))
 }
 
 // waitsForAcceptance reports whether a retry must stay in order, because the handler has accepted nothing since the

@@ -23,8 +23,10 @@ func (sum *totals) add(h harm) {
 	for i, n := range h.runs {
 		sum.runs[i] = max(sum.runs[i], n)
 	}
-	sum.calls, sum.repeats = sum.calls+h.calls, sum.repeats+h.repeats
-	sum.missing, sum.stale = sum.missing+h.missing, sum.stale+h.stale
+	sum.calls = sum.calls + h.calls
+	sum.repeats = sum.repeats + h.repeats
+	sum.missing = sum.missing + h.missing
+	sum.stale = sum.stale + h.stale
 	sum.waits, sum.longest = append(sum.waits, h.waits...), append(sum.longest, quantile(h.waits, 1))
 	if h.drain > 0 {
 		sum.drains = append(sum.drains, h.drain)
@@ -62,12 +64,15 @@ func testDrawnApps(t *testing.T, passAfter time.Duration, maxConcurrency int) {
 	)
 	for seed := *firstSeed; seed < *firstSeed+*drawnApps; seed++ {
 		s, trouble, description := draw(seed)
-		s.passAfter, s.maxConcurrency = passAfter, maxConcurrency
+		s.passAfter = passAfter
+		s.maxConcurrency = maxConcurrency
 		s.furtherInstances = int(seed / uint64(len(troubles)) % 2)
-		a, b := newWorld(s, seed), newWorld(s, seed)
+		a := newWorld(s, seed)
+		b := newWorld(s, seed)
 		a.runInboxd()
 		b.runTwin()
-		got, twin := a.harm(), b.harm()
+		got := a.harm()
+		twin := b.harm()
 		ours.add(got)
 		twins.add(twin)
 		if quantile(got.waits, 1) > quantile(twin.waits, 1)+5*time.Minute {
@@ -83,14 +88,15 @@ func testDrawnApps(t *testing.T, passAfter time.Duration, maxConcurrency int) {
 		if s.failing > 0 { // each recovery ends a pause
 			mostInADay = 200
 		}
-		if got.runs[0] > 25 || got.runs[1] > 45 || got.runs[2] > mostInADay || trouble == plainOutage && got.missing > 0 {
+		if got.runs[0] > 25 || got.runs[1] > 45 || got.runs[2] > mostInADay || (trouble == plainOutage && got.missing > 0) {
 			t.Errorf("seed %d, %s: one event ran %v times, and %d are missing", seed, description, got.runs, got.missing)
 		}
 	}
 	ours.log(t, "inboxd")
 	twins.log(t, "twins")
 	atMost := func(what string, got, percent, of int) {
-		if t.Logf("%s: %d of %d", what, got, of); 100*got > percent*of {
+		t.Logf("%s: %d of %d", what, got, of)
+		if 100*got > percent*of {
 			t.Errorf("%s: want at most %d %%", what, percent)
 		}
 	}
@@ -111,7 +117,9 @@ func testAnHourOfOutage(t *testing.T, passAfter time.Duration) {
 				t.Parallel()
 				for seed := *firstSeed; seed < *firstSeed+8; seed++ {
 					s := &scenario{random: rand.New(rand.NewPCG(seed, 4)), furtherInstances: int(seed % 2), passAfter: passAfter}
-					s.down, s.status, s.failsAfter = time.Minute, status, quickly
+					s.down = time.Minute
+					s.status = status
+					s.failsAfter = quickly
 					s.up = s.down + time.Hour + s.between(0, 2*time.Minute)
 					s.addTraffic(1000, 70*time.Minute, hotKeys, float64(min(hotKeys, 1)))
 					w := newWorld(s, seed)

@@ -32,7 +32,8 @@ type failureScore float64
 // add counts a result, and reports whether too many requests have failed. normal is the failure ratio to compare with.
 // It also reports true for the first acceptance after a full score, because an outage ends only then.
 func (s *failureScore) add(result *inbox.Result, normal float64) (tooMany bool) {
-	before, burst := float64(*s), burstAllowance+burstPerRatio*normal
+	before := float64(*s)
+	burst := burstAllowance + burstPerRatio*normal
 	var after float64
 	switch {
 	case result.Verdict == inbox.VerdictDone:

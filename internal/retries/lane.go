@@ -112,7 +112,7 @@ func (l *Lane) AfterFailure(h *Handler, a *Attempt, now time.Time) Plan {
 func (l *Lane) continueSeries(h *Handler, a *Attempt, now time.Time) Plan {
 	candidates := l.candidates(h, a.ID, now)
 	failed := slices.IndexFunc(candidates, func(c candidate) bool { return c.ID == a.ID })
-	if inSeries := failed == 0 || failed > 0 && a.Probe; !inSeries { // the earlier deliveries weren't checked
+	if inSeries := failed == 0 || (failed > 0 && a.Probe); !inSeries { // the earlier deliveries weren't checked
 		return l.Plan(h, now)
 	}
 	deadline := a.Ended.Add(probeWithin + h.RateWait)

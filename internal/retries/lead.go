@@ -68,7 +68,9 @@ func (l *lead) suspectsQuota(now time.Time) bool {
 // observe updates the lead and the count of failures with a result.
 func (l *lead) observe(h *inbox.Handler, request Request, result *inbox.Result, baseline *round, now time.Time) {
 	if l.left(now) == 0 {
-		l.since, l.until, l.failures = now, now, 0
+		l.since = now
+		l.until = now
+		l.failures = 0
 	}
 	if l.failures == 0 {
 		l.failingSince = now
@@ -86,7 +88,7 @@ func (l *lead) observe(h *inbox.Handler, request Request, result *inbox.Result, 
 // pointsToQuota reports whether a failure counts as a sign of a quota. Each message counts only once in a lead, because
 // the repeated failures of a few bad messages are no such sign.
 func (l *lead) pointsToQuota(result *inbox.Result, now time.Time) bool {
-	alreadyCounted := result.WasExcused || result.FailingFor > 0 && result.FailingFor < now.Sub(l.since)
+	alreadyCounted := result.WasExcused || (result.FailingFor > 0 && result.FailingFor < now.Sub(l.since))
 	return mayBeALimit(result) && Classify(result) != Unreachable && !alreadyCounted
 }
 

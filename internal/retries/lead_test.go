@@ -18,7 +18,8 @@ func (s *scenario) addBacklog(keys, perKey int) {
 // addPairs adds new keys with two events for 90 s.
 func (s *scenario) addPairs(every time.Duration, childFirst bool) {
 	for at := time.Duration(0); at < 90*time.Second; at += every {
-		first, second := &event{at: at, key: len(s.events)}, &event{at: at + time.Second, key: len(s.events), version: 1}
+		first := &event{at: at, key: len(s.events)}
+		second := &event{at: at + time.Second, key: len(s.events), version: 1}
 		if childFirst {
 			first.parent = second
 		}
@@ -46,9 +47,17 @@ func TestAUsedUpQuotaKeepsTheOrder(t *testing.T) {
 		"it answers 503":     func(s *scenario) { s.addBacklog(100, 30); s.status = 503 },
 		"it answers 400":     func(s *scenario) { s.addBacklog(100, 30); s.status = 400 },
 		"hardly enough keys": func(s *scenario) { s.addBacklog(15, 200) },
-		"two instances":      func(s *scenario) { s.addBacklog(900, 6); s.furtherInstances, s.perMinute = 1, 3400 },
-		"after the backlog":  func(s *scenario) { s.addBacklog(400, 3); s.addPairs(100*time.Millisecond, false) },
-		"it asks for time":   func(s *scenario) { s.addBacklog(100, 30); s.status, s.retryAfter = 429, 20*time.Second },
+		"two instances": func(s *scenario) {
+			s.addBacklog(900, 6)
+			s.furtherInstances = 1
+			s.perMinute = 3400
+		},
+		"after the backlog": func(s *scenario) { s.addBacklog(400, 3); s.addPairs(100*time.Millisecond, false) },
+		"it asks for time": func(s *scenario) {
+			s.addBacklog(100, 30)
+			s.status = 429
+			s.retryAfter = 20 * time.Second
+		},
 		"most types need none": func(s *scenario) {
 			s.addBacklog(900, 10)
 			s.change(0.7, func(e *event) { e.ignored = true })
@@ -112,8 +121,11 @@ func TestWhichFailuresAreExcused(t *testing.T) {
 		"a 429 long after a rise":  {status: 429, after: time.Minute},
 	} {
 		for _, maxConcurrency := range []int{0, 64} {
-			b, result := startBacklog(busyApp{}, maxConcurrency, 1).runFor(30*time.Second), failure(test.status)
-			b.paused, result.Claim, result.AskedFor = true, test.claim, test.asks
+			b := startBacklog(busyApp{}, maxConcurrency, 1).runFor(30 * time.Second)
+			result := failure(test.status)
+			b.paused = true
+			result.Claim = test.claim
+			result.AskedFor = test.asks
 			rise, now := &b.senders[0].rise, b.runFor(time.Second+test.after).time()
 			rise.Observe(&b.settings, rise.Send(&b.settings, 0, now), result, now)
 			if result.Excused != (test.want && maxConcurrency > 0) {
@@ -151,11 +163,13 @@ func TestTheLastOfAQuota(t *testing.T) {
 	for range breakerFailures {
 		rise.Observe(&b.settings, rise.Send(&b.settings, 0, b.time()), failure(503), b.time())
 	}
-	if b.paused = true; rise.Pause(failure(503), b.runFor(time.Second).time()) == 0 {
+	b.paused = true
+	if rise.Pause(failure(503), b.runFor(time.Second).time()) == 0 {
 		t.Error("the acceptances of earlier requests have ended the pauses")
 	}
 	b.paused = false
-	if b.fill(b.senders[0]); rise.Pause(failure(503), b.runFor(time.Second).time()) > 0 {
+	b.fill(b.senders[0])
+	if rise.Pause(failure(503), b.runFor(time.Second).time()) > 0 {
 		t.Error("the acceptances of later requests haven't ended the pauses")
 	}
 }

@@ -99,7 +99,8 @@ func (l *Limit) Observe(h *inbox.Handler, r *inbox.Result, othersInFlight bool, 
 
 // halve also forgets the baseline. The next answers bring it down from the timeout.
 func (l *Limit) halve(h *inbox.Handler) {
-	l.reduced, l.baseline = float64(max(l.slotsAfterTimeouts(h)/2, 1)), h.Timeout
+	l.reduced = float64(max(l.slotsAfterTimeouts(h)/2, 1))
+	l.baseline = h.Timeout
 }
 
 func (l *Limit) measurePace(took time.Duration, othersInFlight bool, now time.Time) {
@@ -107,7 +108,8 @@ func (l *Limit) measurePace(took time.Duration, othersInFlight bool, now time.Ti
 	if othersInFlight {
 		l.gap = min(now.Sub(l.answeredAt), took)
 	}
-	l.answeredAt, l.took = now, took
+	l.answeredAt = now
+	l.took = took
 }
 
 // updateBaseline keeps the time of the quickest answer, or takes that of an answer that can't have waited in a queue.

@@ -35,7 +35,9 @@ type rampUp struct {
 // waits until half as many requests as there are slots have been accepted since the step before.
 func (u *rampUp) step(slots int, now time.Time) {
 	if slots < u.target && u.current.accepted >= slots/2 {
-		u.slots, u.current, u.obstacle = min(slots+rampStep, u.target), round{since: now}, ""
+		u.slots = min(slots+rampStep, u.target)
+		u.current = round{since: now}
+		u.obstacle = ""
 	}
 }
 
@@ -52,16 +54,20 @@ func (u *rampUp) judge(slots slotRange, oldest Request, now time.Time) {
 	switch {
 	case risen && u.current.slowerThan(&u.baseline, complete):
 		// The doubling is undone. If the answers are still too slow after that, the concurrency applies.
-		u.slots, u.lastGood, u.obstacle = min(u.lastGood, slots.present), 0, tally.SlowerRisen
+		u.slots = min(u.lastGood, slots.present)
+		u.lastGood = 0
+		u.obstacle = tally.SlowerRisen
 		u.coolDown(now)
 	case !complete:
 		return
 	case slots.present >= slots.most || !u.coolDownUntil.IsZero():
 		u.coolDown(now)
 	case risen:
-		u.lastGood, u.target = slots.present, min(2*slots.present, slots.most)
+		u.lastGood = slots.present
+		u.target = min(2*slots.present, slots.most)
 	default:
-		u.baseline, u.target = u.current, min(2*slots.present, slots.most)
+		u.baseline = u.current
+		u.target = min(2*slots.present, slots.most)
 	}
 	u.current = round{since: now}
 }

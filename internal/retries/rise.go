@@ -106,7 +106,8 @@ func (r *Rise) mostSlots(h *inbox.Handler, now time.Time) int {
 // Send notes a request with a body of that size. The caller must pass it to Observe.
 func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 	request := Request{sentAt: now, slots: r.Slots(h, now), bytes: bytes, inAddedSlot: len(r.inFlight) >= h.Concurrency}
-	r.inFlight, r.bytes = append(r.inFlight, request), r.bytes+bytes
+	r.inFlight = append(r.inFlight, request)
+	r.bytes = r.bytes + bytes
 	if request.inAddedSlot {
 		r.lead.addedSlotUsedAt = now
 	}
@@ -126,7 +127,8 @@ func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 
 // Observe takes the result of a request, and sets its field Excused. If it causes a setback, it returns the reason.
 func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, now time.Time) Setback {
-	slots, oldest := r.Slots(h, now), r.inFlight[0]
+	slots := r.Slots(h, now)
+	oldest := r.inFlight[0]
 	r.removeInFlight(request)
 	r.lead.observe(h, request, result, &r.ramp.baseline, now)
 	result.Excused = r.lead.excuses(request, result, now)
@@ -153,7 +155,8 @@ func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, 
 
 func (r *Rise) removeInFlight(request Request) {
 	at := slices.Index(r.inFlight, request)
-	r.inFlight, r.bytes = slices.Delete(r.inFlight, at, at+1), r.bytes-request.bytes
+	r.inFlight = slices.Delete(r.inFlight, at, at+1)
+	r.bytes = r.bytes - request.bytes
 }
 
 // signOfQuota returns why the app's quota seems to be used up, or "" if it doesn't.

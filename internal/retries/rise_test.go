@@ -94,7 +94,8 @@ func TestASetbackLasts(t *testing.T) {
 		if len(b.setbacks) == 0 || b.setbacks[0] != why {
 			t.Errorf("%d: the setbacks are %q, want %q", status, b.setbacks, why)
 		}
-		b.app, b.mostOpen = busyApp{}, 0
+		b.app = busyApp{}
+		b.mostOpen = 0
 		b.settings.UpdatedAt = b.time() // an operator who pauses the handler or lowers its maximum doesn't want more load
 		if b.runFor(13*time.Minute).mostOpen != 10 {
 			t.Errorf("%d: %d requests at once during the setback", status, b.mostOpen)
@@ -122,7 +123,8 @@ func TestAnOutageAfterARise(t *testing.T) {
 	if b.runFor(5*time.Second).failed < 900 {
 		t.Errorf("ten slots have sent only %d requests", b.failed)
 	}
-	b.app, b.mostOpen = busyApp{}, 0
+	b.app = busyApp{}
+	b.mostOpen = 0
 	if b.runFor(30*time.Second).mostOpen != 32 {
 		t.Errorf("%d requests at once after the outage, want 32", b.mostOpen)
 	}
@@ -131,7 +133,8 @@ func TestAnOutageAfterARise(t *testing.T) {
 	b.paused = true // the backlog ends, and the lead runs out
 	b.runFor(20 * time.Second).app.rejected = 1
 	b.paused, b.senders[0].inFlight = false, b.slots(b.senders[0])-4 // so four requests are in flight
-	if b.fill(b.senders[0]); b.runFor(5*time.Second).failed == 0 || b.setbacks != nil {
+	b.fill(b.senders[0])
+	if b.runFor(5*time.Second).failed == 0 || b.setbacks != nil {
 		t.Errorf("with idle slots, %d failures have caused the setbacks %q", b.failed, b.setbacks)
 	}
 }
@@ -140,9 +143,11 @@ func TestAnOutageAfterARise(t *testing.T) {
 func TestInstancesDontDriveEachOtherUp(t *testing.T) {
 	t.Parallel()
 	app := busyApp{workers: 24, instances: 8}
-	got, fixed := startBacklog(app, 64, 1).runFor(30*time.Minute), startBacklog(app, 0, 1).runFor(30*time.Minute)
+	got := startBacklog(app, 64, 1).runFor(30 * time.Minute)
+	fixed := startBacklog(app, 0, 1).runFor(30 * time.Minute)
 	wait := float64(got.queued) / float64(fixed.queued)
-	if t.Logf("%.2f times the wait", wait); wait > 1.5 {
+	t.Logf("%.2f times the wait", wait)
+	if wait > 1.5 {
 		t.Error("want at most 1.5")
 	}
 }
@@ -154,8 +159,10 @@ func TestNoRiseJustAfterAnOutage(t *testing.T) {
 		b := startBacklog(busyApp{rejected: 1}, 64, 1).runFor(time.Minute)
 		b.paused = true
 		b.runFor(silence)
-		b.app, b.paused = busyApp{}, false
-		if b.fill(b.senders[0]); b.runFor(10*time.Second).mostOpen != 10 {
+		b.app = busyApp{}
+		b.paused = false
+		b.fill(b.senders[0])
+		if b.runFor(10*time.Second).mostOpen != 10 {
 			t.Errorf("%d requests at once in the first 10 s", b.mostOpen)
 		}
 		if b.runFor(20*time.Second).mostOpen != 64 {

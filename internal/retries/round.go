@@ -50,7 +50,9 @@ func (r *round) add(result *inbox.Result) {
 		return
 	}
 	took := float64(result.Duration)
-	r.accepted, r.sum, r.squares = r.accepted+1, r.sum+took, r.squares+took*took
+	r.accepted = r.accepted + 1
+	r.sum = r.sum + took
+	r.squares = r.squares + took*took
 }
 
 func (r *round) mean() time.Duration { return time.Duration(r.sum / float64(max(r.accepted, 1))) }
@@ -71,11 +73,11 @@ func (r *round) complete(slots int, now time.Time) bool {
 	}
 	knowsFailures := r.failed == 0 || r.failed >= fewestSamples
 	knowsMean := r.standardError() <= precision*float64(r.mean())
-	return r.accepted >= mostAnswers || knowsFailures && knowsMean
+	return r.accepted >= mostAnswers || (knowsFailures && knowsMean)
 }
 
 // slowerThan compares the means. Before the round is complete, only a difference that can't be chance counts.
 func (r *round) slowerThan(baseline *round, complete bool) bool {
 	excess := float64(r.mean()) - slowerBy*float64(baseline.mean())
-	return excess > 0 && (complete || r.accepted >= fewestSamples && excess > significantErrors*r.standardError())
+	return excess > 0 && (complete || (r.accepted >= fewestSamples && excess > significantErrors*r.standardError()))
 }

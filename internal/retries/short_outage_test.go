@@ -17,12 +17,15 @@ func testAShortOutage(t *testing.T, passAfter time.Duration) {
 	swapped := 0
 	for seed := *firstSeed; seed < *firstSeed+runsPerApp; seed++ {
 		s := &scenario{random: rand.New(rand.NewPCG(seed, 5)), furtherInstances: int(seed % 2), passAfter: passAfter}
-		s.up, s.status, s.failsAfter = s.between(8*time.Second, 40*time.Second), 500, quickly
+		s.up = s.between(8*time.Second, 40*time.Second)
+		s.status = 500
+		s.failsAfter = quickly
 		refunds := map[*event]*event{}
 		for key := range payments {
 			paid := &event{at: s.between(0, s.up), key: key, kind: "paid"}
 			refunded := &event{at: paid.at + s.between(time.Second, 30*time.Second), key: key, version: 1, kind: "closed"}
-			s.events, refunds[paid] = append(s.events, paid, refunded), refunded
+			s.events = append(s.events, paid, refunded)
+			refunds[paid] = refunded
 		}
 		s.sort()
 		w := newWorld(s, seed)
@@ -39,7 +42,8 @@ func testAShortOutage(t *testing.T, passAfter time.Duration) {
 		}
 	}
 	const all = payments * runsPerApp
-	if t.Logf("%d of %d payments came after their refund", swapped, all); 100*swapped > all {
+	t.Logf("%d of %d payments came after their refund", swapped, all)
+	if 100*swapped > all {
 		t.Error("want at most 1 %")
 	}
 }

@@ -89,7 +89,7 @@ func (r *Reader) StateKey(m *inbox.Message) string {
 	object := r.Of(m.SourceID).object(m)
 	fetchedFrom, _ := m.Headers.Fetched()
 	// A gap check's arrival doesn't show an event's age. A time from a wrong clock would supersede all later states.
-	ageUnknown := fetchedFrom != "" && m.EventTime.IsZero() || time.Until(m.EventTime) > 24*time.Hour
+	ageUnknown := (fetchedFrom != "" && m.EventTime.IsZero()) || time.Until(m.EventTime) > 24*time.Hour
 	if object == "" || ageUnknown {
 		return ""
 	}

@@ -23,7 +23,8 @@ func (r *rig) traffic(t *testing.T, instances int, deadline, outage time.Duratio
 	}
 	time.Sleep(2 * troubleWindow)
 	var sending sync.WaitGroup
-	start, sent := time.Now(), 0
+	start := time.Now()
+	sent := 0
 	for key := range senders {
 		sending.Go(func() {
 			for n := 0; time.Since(start) < 80*time.Second; n++ {
@@ -31,7 +32,8 @@ func (r *rig) traffic(t *testing.T, instances int, deadline, outage time.Duratio
 				began := time.Now()
 				inSpool := r.sendWithin(t, all[(key+n)%instances], fmt.Sprintf("%d/%04d", key, n), deadline)
 				r.with(func() {
-					if sent++; inSpool {
+					sent++
+					if inSpool {
 						spooled = time.Since(start)
 					}
 					if time.Since(began) > 0 {
@@ -144,7 +146,8 @@ func TestBucketThatDoesNotSort(t *testing.T) {
 func TestCallsOfAnIdleInstance(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		r, calls := newRig(), make(map[string]int)
+		r := newRig()
+		calls := make(map[string]int)
 		r.start(t)
 		time.Sleep(2 * troubleWindow)
 		r.with(func() { r.fault = func(operation, _ string) error { calls[operation]++; return nil } })

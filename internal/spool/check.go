@@ -37,14 +37,16 @@ func (s *Spool) checkTask() periodic.Task {
 	return periodic.Task{Name: "spool_check", Step: func(ctx context.Context) (time.Duration, error) {
 		began := time.Now()
 		if began.Sub(prepared) >= abandonedAfter && s.Owned() && s.broken() == nil && s.prepare(ctx) == nil {
-			prepared, checked = began, time.Time{}
+			prepared = began
+			checked = time.Time{}
 		}
 		if s.foreign() == nil && (s.broken() != nil || began.Sub(checked) >= checkEvery) {
 			listed, err := s.check(ctx, name)
 			if ctx.Err() != nil {
 				return 0, err
 			}
-			if checked, unsorted = began, nil; !slices.IsSorted(listed) {
+			checked, unsorted = began, nil
+			if !slices.IsSorted(listed) {
 				unsorted = errUnsorted
 			}
 			s.setBroken(err)

@@ -66,7 +66,9 @@ func (db *DB) probe(ctx context.Context, pool Pool, used bool) (inUse bool, err 
 	if used {
 		_, err = pool.Pool().Exec(ctx, announce)
 	}
-	id, commits, left := db.reported.Load(), false, false
+	id := db.reported.Load()
+	commits := false
+	left := false
 	if err == nil {
 		err = pool.Pool().QueryRow(ctx, readInUse, id).Scan(&commits, &inUse, &left)
 	}

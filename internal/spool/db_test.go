@@ -65,7 +65,8 @@ func TestSpoolThatIsNotEmptied(t *testing.T) {
 func TestSpoolStaysInUse(t *testing.T) {
 	t.Parallel()
 	f := storetest.New(t)
-	stays, leaves := &spool.DB{Watched: f.DB, Shared: f.DB}, &spool.DB{Watched: f.DB, Shared: f.DB}
+	stays := &spool.DB{Watched: f.DB, Shared: f.DB}
+	leaves := &spool.DB{Watched: f.DB, Shared: f.DB}
 	report := func(db *spool.DB, id string, inUse bool) {
 		t.Helper()
 		f.Exec(t, `UPDATE spool SET measured_at = measured_at - interval '1 day'`)

@@ -80,7 +80,8 @@ func (f Files) Retry(ctx context.Context, h *Held, accept bool) error {
 		return f.move(ctx, heldFolder+h.Name, name)
 	}
 	for _, r := range h.Requests {
-		r.Held, r.Accepted = "", accept
+		r.Held = ""
+		r.Accepted = accept
 	}
 	was := parseName(h.Name)
 	if err := f.put(ctx, waitingFolder, was.at, was.id, h.Requests); err != nil {
@@ -121,7 +122,7 @@ func (f Files) Rekey(ctx context.Context) (resealed int, err error) {
 	var unreadable []error
 	reseal := func(name, kind string, value any) error {
 		content, err := f.Store.Get(ctx, name, maxFileSize)
-		if errors.Is(err, fs.ErrNotExist) || err == nil && isCurrent(f.Keys, content) {
+		if errors.Is(err, fs.ErrNotExist) || (err == nil && isCurrent(f.Keys, content)) {
 			return nil
 		}
 		if err != nil {

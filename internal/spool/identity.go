@@ -50,7 +50,7 @@ func (i *Identity) sharesRoute(other *Identity) bool {
 
 // continues reports whether i is the owner, perhaps after a restart or a failover.
 func (i *Identity) continues(owner *Identity) bool {
-	return i.Run == owner.Run || i.Lineage == owner.Lineage && i.sharesRoute(owner)
+	return i.Run == owner.Run || (i.Lineage == owner.Lineage && i.sharesRoute(owner))
 }
 
 // mayUse returns nil if i is the owner, or has replaced it. An upgraded or restored database has the owner's address,
@@ -74,7 +74,8 @@ func (i *Identity) addRoute(route, project string) {
 	if len(i.Routes) == maxRoutes || slices.Contains(i.Routes, route) {
 		return
 	}
-	if i.Routes = append(i.Routes, route); project == "" {
+	i.Routes = append(i.Routes, route)
+	if project == "" {
 		return
 	}
 	if i.Projects == nil {
@@ -101,7 +102,8 @@ func (db *DB) Identify(ctx context.Context, id string) (*Identity, error) {
 	if err != nil {
 		return nil, err
 	}
-	i, schema := &Identity{}, ""
+	i := &Identity{}
+	schema := ""
 	if err := db.Shared.Pool().QueryRow(ctx, readIdentity, id).
 		Scan(&i.Run, &i.Lineage, &schema, &i.Since, &i.At, pg.Nullable(&i.MeasuredAt)); err != nil {
 		return nil, fmt.Errorf("identify the database: %w", pg.MapError(err))

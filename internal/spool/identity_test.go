@@ -110,7 +110,8 @@ func TestProjectsBehindOnePooler(t *testing.T) {
 		"a record of 0.4.0":         {"", "production", nil},
 	} {
 		owner := identity("first", c.owner)
-		owner.At, owner.MeasuredAt = seen, seen
+		owner.At = seen
+		owner.MeasuredAt = seen
 		v := newVerdict(identity("next", c.project), owner, time.Minute, seen)
 		if !errors.Is(v.err, c.want) || v.identity.Projects["pooler"] != c.project {
 			t.Errorf("%s: got %v and %v, want %v", name, v.err, v.identity.Projects, c.want)

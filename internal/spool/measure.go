@@ -36,11 +36,14 @@ func (f Files) measure(ctx context.Context, isSkipped func(name string) bool) (t
 			}
 			found := parseName(name)
 			if folder == heldFolder || isSkipped(name) {
-				m.HeldFiles, m.HeldRequests = m.HeldFiles+1, m.HeldRequests+found.requests
+				m.HeldFiles = m.HeldFiles + 1
+				m.HeldRequests = m.HeldRequests + found.requests
 				continue
 			}
-			m.Files, m.Requests, m.Bytes = m.Files+1, m.Requests+found.requests, m.Bytes+found.bytes
-			if m.OldestAt.IsZero() || !found.at.IsZero() && found.at.Before(m.OldestAt) {
+			m.Files = m.Files + 1
+			m.Requests = m.Requests + found.requests
+			m.Bytes = m.Bytes + found.bytes
+			if m.OldestAt.IsZero() || (!found.at.IsZero() && found.at.Before(m.OldestAt)) {
 				m.OldestAt = found.at
 			}
 		}
@@ -100,7 +103,8 @@ func (s *Spool) leave(ctx context.Context) {
 		log.Warn().Int64("requests", m.Requests).Int64("held_requests", m.HeldRequests).
 			Msg("acknowledged requests are left in the spool; an instance with this --spool takes them in")
 	}
-	if m.InUse = false; s.Owned() {
+	m.InUse = false
+	if s.Owned() {
 		if err := s.report(ctx, m, began); err != nil {
 			log.Warn().Err(err).Msg("the database wasn't told what is left in the spool")
 		}
@@ -129,7 +133,9 @@ func (s *Spool) measureNow(ctx context.Context) (*tally.Spool, error) {
 	if cause := errors.Join(s.takeErr, skipped); cause != nil {
 		m.Error = inbox.ErrorText(cause.Error())
 	}
-	m.MaxBytes, m.Instance, m.InUse = s.cfg.MaxBytes, s.cfg.Owner, true
+	m.MaxBytes = s.cfg.MaxBytes
+	m.Instance = s.cfg.Owner
+	m.InUse = true
 	return &m, nil
 }
 

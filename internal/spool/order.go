@@ -85,7 +85,8 @@ func (s *Spool) probeTask() periodic.Task {
 	down, broke := false, false
 	return periodic.Task{Name: "spool_probe", Step: func(ctx context.Context) (time.Duration, error) {
 		if err := s.probe(ctx); err != nil {
-			if s.DatabaseFailed(); !down && ctx.Err() == nil {
+			s.DatabaseFailed()
+			if !down && ctx.Err() == nil {
 				s.cfg.Logger.Warn().Err(err).Msg("the database can't be used, so requests go to the spool")
 			}
 			down = true
@@ -96,7 +97,8 @@ func (s *Spool) probeTask() periodic.Task {
 			signal(s.wake)
 		}
 		brokeBefore := broke
-		if down, broke = false, s.cfg.Database.AwaitBreak(ctx, probeEvery) != nil; broke {
+		down, broke = false, s.cfg.Database.AwaitBreak(ctx, probeEvery) != nil
+		if broke {
 			s.troubled()
 		}
 		if broke && brokeBefore {
@@ -107,7 +109,8 @@ func (s *Spool) probeTask() periodic.Task {
 }
 
 func (s *Spool) probe(ctx context.Context) error {
-	began, used := s.now(), s.used.Swap(false)
+	began := s.now()
+	used := s.used.Swap(false)
 	inUse, err := s.cfg.Database.Probe(ctx, used)
 	if err != nil {
 		s.used.CompareAndSwap(false, used)

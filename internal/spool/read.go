@@ -42,7 +42,8 @@ func (s *Spool) open(ctx context.Context, files []file) ([]opened, error) {
 	for i := range all {
 		o := &all[i]
 		if isMissing(*o) && !listed[o.name] {
-			o.absent, o.readErr = true, nil
+			o.absent = true
+			o.readErr = nil
 		}
 		if o.readErr != nil {
 			s.reads.Delete(o.name)
@@ -70,7 +71,8 @@ func (s *Spool) readAll(ctx context.Context, files []file) []opened {
 	}
 	_ = forEach(all, func(o *opened) error {
 		name := o.name
-		if o.absent = s.isCommitted(name); o.absent {
+		o.absent = s.isCommitted(name)
+		if o.absent {
 			return nil
 		}
 		found, begun := s.reads.LoadOrStore(name, &sharedRead{*o, make(chan struct{})})
@@ -97,10 +99,12 @@ func (s *Spool) read(ctx context.Context, o *opened) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout*time.Duration(1+o.bytes/stepBytes))
 	defer cancel()
 	var content []byte
-	if content, o.readErr = s.cfg.Store.Get(ctx, o.name, maxFileSize); o.readErr != nil {
+	content, o.readErr = s.cfg.Store.Get(ctx, o.name, maxFileSize)
+	if o.readErr != nil {
 		return
 	}
-	if o.unreadable = decode(s.cfg.Keys, ofRequests, content, &o.content); o.unreadable != nil {
+	o.unreadable = decode(s.cfg.Keys, ofRequests, content, &o.content)
+	if o.unreadable != nil {
 		o.content = nil
 	}
 }

@@ -24,7 +24,8 @@ func (f Files) WriteSources(ctx context.Context, all Sources) error {
 	for _, source := range all.Sources {
 		if source.TakesRequests() {
 			s := *source
-			s.APIKey, s.SecretFault = "", ""
+			s.APIKey = ""
+			s.SecretFault = ""
 			copied.Sources = append(copied.Sources, &s)
 		}
 	}

@@ -108,7 +108,8 @@ func (r *rig) Delete(_ context.Context, name string) error {
 
 func (r *rig) Get(_ context.Context, name string, _ int64) (content []byte, err error) {
 	err = r.operate("get", name, func() error {
-		if content = r.files[name]; content == nil {
+		content = r.files[name]
+		if content == nil {
 			return fs.ErrNotExist
 		}
 		return nil
@@ -145,7 +146,8 @@ var errDown = errors.New("the database is down")
 
 func (r *rig) setDown(down bool) {
 	r.with(func() {
-		if r.down = down; down {
+		r.down = down
+		if down {
 			close(r.broken)
 			r.broken = make(chan struct{})
 		}
@@ -268,7 +270,8 @@ func TestOrderThroughOutages(t *testing.T) {
 	for _, requests := range []int{1, 3, 40, 3000} {
 		synctest.Test(t, func(t *testing.T) {
 			r := newRig()
-			one, other := r.start(t), r.start(t)
+			one := r.start(t)
+			other := r.start(t)
 			time.Sleep(2*troubleWindow + 100*time.Millisecond)
 			if other.recentlyInTrouble() {
 				t.Fatal("an instance sees trouble where there is none")
@@ -298,12 +301,14 @@ func TestOthersLearnOfOverflow(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig()
-		one, other := r.start(t), r.start(t)
+		one := r.start(t)
+		other := r.start(t)
 		time.Sleep(2*troubleWindow + 100*time.Millisecond)
 		if err := one.Write(&Request{}, time.Second); err != nil {
 			t.Fatal(err)
 		}
-		if time.Sleep(time.Second); !other.recentlyInTrouble() {
+		time.Sleep(time.Second)
+		if !other.recentlyInTrouble() {
 			t.Error("the other instance hasn't noticed the trouble")
 		}
 	})
@@ -352,7 +357,8 @@ func TestFileThatTheStoreFailsToRead(t *testing.T) {
 			time.Sleep(2 * measureEvery)
 			r.want(t, "second")
 			r.with(func() {
-				if r.fault = nil; r.report.HeldFiles != 1 || r.report.Error == "" {
+				r.fault = nil
+				if r.report.HeldFiles != 1 || r.report.Error == "" {
 					t.Errorf("the report is %+v", r.report)
 				}
 			})
@@ -366,11 +372,13 @@ func TestFileThatTheStoreFailsToRead(t *testing.T) {
 func TestWriteToAFailingStore(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		r, failures := newRig(), 1
+		r := newRig()
+		failures := 1
 		r.setDown(true)
 		r.fault = func(operation, name string) error {
 			if operation == "put" && strings.HasPrefix(name, waitingFolder) {
-				if failures--; failures >= 0 {
+				failures--
+				if failures >= 0 {
 					return errors.New("connection reset")
 				}
 			}
@@ -383,7 +391,8 @@ func TestWriteToAFailingStore(t *testing.T) {
 			t.Errorf("the write returns %v, and the spool is unusable for %v", err, s.Unusable())
 		}
 		r.setDown(false)
-		if time.Sleep(time.Minute); s.Unusable() != nil {
+		time.Sleep(time.Minute)
+		if s.Unusable() != nil {
 			t.Errorf("the spool stays unusable: %v", s.Unusable())
 		}
 		r.want(t, "first")
@@ -394,7 +403,8 @@ func TestWriteToAFailingStore(t *testing.T) {
 func TestWriteToAStoreThatLocksNames(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		r, locked := newRig(), ""
+		r := newRig()
+		locked := ""
 		r.setDown(true)
 		r.fault = func(operation, name string) error {
 			if operation == "put" && strings.HasPrefix(name, waitingFolder+"2") && (locked == "" || locked == name) {

@@ -38,7 +38,7 @@ const (
 
 // runScan takes in the oldest files, and reports whether it found any. awaited ends as soon as they are committed.
 func (s *Spool) runScan(ctx context.Context, take Take, awaited *scan) (took bool, err error) {
-	if s.foreign() != nil || s.DatabaseDown() && s.behind.Load() {
+	if s.foreign() != nil || (s.DatabaseDown() && s.behind.Load()) {
 		return false, nil
 	}
 	began := time.Now()
@@ -46,14 +46,16 @@ func (s *Spool) runScan(ctx context.Context, take Take, awaited *scan) (took boo
 	if err != nil {
 		return false, err
 	}
-	few := len(seen) <= fewFiles && countRequests(seen) <= fewRequests ||
-		whole && time.Since(seen[0].at).Abs() < fewCalls*s.pace()
-	if s.behind.Store(!few); len(seen) == 0 {
+	few := (len(seen) <= fewFiles && countRequests(seen) <= fewRequests) ||
+		(whole && time.Since(seen[0].at).Abs() < fewCalls*s.pace())
+	s.behind.Store(!few)
+	if len(seen) == 0 {
 		s.emptyAt.Store(int64(began.Sub(s.started)))
 		awaited.end(true)
 		return false, nil
 	}
-	if s.troubled(); s.DatabaseDown() || !few && awaited != nil {
+	s.troubled()
+	if s.DatabaseDown() || (!few && awaited != nil) {
 		s.behind.Store(true)
 		return false, nil
 	}
@@ -65,7 +67,8 @@ func (s *Spool) runScan(ctx context.Context, take Take, awaited *scan) (took boo
 	var reading sync.WaitGroup
 	reading.Go(func() { s.readAll(ctx, nextStep(seen)) })
 	files, _, err := s.oldest(ctx)
-	if reading.Wait(); err != nil {
+	reading.Wait()
+	if err != nil {
 		return false, err
 	}
 	last := seen[len(seen)-1].name
@@ -81,7 +84,8 @@ func (s *Spool) takeFiles(ctx context.Context, take Take, files []file, awaited 
 		if err != nil {
 			return false, err
 		}
-		if files = files[len(step):]; len(files) == 0 {
+		files = files[len(step):]
+		if len(files) == 0 {
 			awaited.end(true)
 		}
 		if err := s.removeAll(ctx, committed); err != nil || len(files) == 0 {
@@ -123,10 +127,11 @@ func (s *Spool) oldest(ctx context.Context) (files []file, whole bool, err error
 		if err != nil {
 			return nil, false, fmt.Errorf("list the spool: %w", err)
 		}
-		if f := s.failureOf(name); f.skips() && time.Since(f.last) < skipAfter || s.isCommitted(name) {
+		if f := s.failureOf(name); (f.skips() && time.Since(f.last) < skipAfter) || s.isCommitted(name) {
 			continue
 		}
-		if files = append(files, parseName(name)); len(files) == page {
+		files = append(files, parseName(name))
+		if len(files) == page {
 			break
 		}
 	}
@@ -232,10 +237,12 @@ func (s *Spool) hold(ctx context.Context, o *opened) (held int, err error) {
 		source int64
 		reason Reason
 	}
-	groups, ids := make(map[group][]*Request), make(map[group]string)
+	groups := make(map[group][]*Request)
+	ids := make(map[group]string)
 	for i, r := range o.content {
 		if g := (group{r.SourceID, r.Held}); r.Held != "" {
-			if groups[g] = append(groups[g], r); ids[g] == "" {
+			groups[g] = append(groups[g], r)
+			if ids[g] == "" {
 				ids[g] = fmt.Sprintf("%s.%d", o.id, i)
 			}
 		}

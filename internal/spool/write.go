@@ -46,7 +46,8 @@ func (s *Spool) Write(r *Request, limit time.Duration) error {
 		return err
 	}
 	s.troubled()
-	w, timeout := &write{r, s.gap(limit), make(chan error, 1)}, time.NewTimer(limit)
+	w := &write{r, s.gap(limit), make(chan error, 1)}
+	timeout := time.NewTimer(limit)
 	defer timeout.Stop()
 	select {
 	case s.writes <- w:
@@ -93,7 +94,10 @@ func (s *Spool) runWriter(ctx context.Context) {
 		default:
 			writes := batch
 			running.Go(func() { s.writeFile(ctx, writes); ended <- struct{}{} })
-			inFlight, batch, size, began = inFlight+1, nil, 0, time.Now()
+			inFlight = inFlight + 1
+			batch = nil
+			size = 0
+			began = time.Now()
 		}
 		more := s.writes
 		if size >= fileBytes {

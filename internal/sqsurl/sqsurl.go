@@ -95,7 +95,7 @@ func (a Address) QueueURL() string { return a.Endpoint.String() + "/" + a.Accoun
 // SameQueue reports whether two addresses name one queue. A VPC endpoint leads to the same queues as AWS's own host.
 func (a Address) SameQueue(b Address) bool {
 	atAWS := func(a Address) bool { return strings.HasSuffix(a.Endpoint.Hostname(), "."+domainOf(a.Region)) }
-	sameServer := a.Endpoint.Host == b.Endpoint.Host || atAWS(a) && atAWS(b)
+	sameServer := a.Endpoint.Host == b.Endpoint.Host || (atAWS(a) && atAWS(b))
 	return sameServer && a.Region == b.Region && a.Account == b.Account && a.Name == b.Name
 }
 

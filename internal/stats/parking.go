@@ -108,7 +108,8 @@ func (db *DB) parking(
 		oldest time.Time
 	)
 	for _, u := range unrouted {
-		if lost = lost.Add(u.Count); oldest.IsZero() || u.Oldest.Before(oldest) {
+		lost = lost.Add(u.Count)
+		if oldest.IsZero() || u.Oldest.Before(oldest) {
 			oldest = u.Oldest
 		}
 	}

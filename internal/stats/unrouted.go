@@ -158,7 +158,8 @@ func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 }
 
 func (db *DB) collectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (inbox.UnroutedCursor, error) {
-	next, seen := from, int64(0)
+	next := from
+	seen := int64(0)
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		var (
 			added bool
@@ -173,7 +174,8 @@ func (db *DB) collectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 		// Rechecking thousands of messages takes a tenth of a second, so skip the old ones unless something has changed.
 		check := from.After
 		if next.Changes != from.Changes || now.Sub(from.CheckedAt).Abs() > unroutedCheck {
-			check, next.CheckedAt = 0, now
+			check = 0
+			next.CheckedAt = now
 		} else if !added {
 			return nil
 		}
@@ -235,7 +237,8 @@ func (db *DB) countAheadOfLeader(ctx context.Context, within *inbox.Reach) (type
 			changed, arrived bool
 		)
 		err := tx.QueryRow(ctx, readUnroutedScan).Scan(&seen, &changed, &arrived)
-		if counted = changed || arrived; counted {
+		counted = changed || arrived
+		if counted {
 			args := pgx.StrictNamedArgs{"seen": seen, "changed": changed, "tail": unroutedTail}
 			types, err = countTypes(ctx, tx, within, countCurrent, args)
 		}

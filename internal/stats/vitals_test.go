@@ -131,7 +131,8 @@ next_retry_time = CASE WHEN $1 = 'PENDING' THEN now() ELSE 'infinity' END`, stat
 func TestDueHandlers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	later, due := f.AddHandler(t, "later"), f.AddHandler(t, "due")
+	later := f.AddHandler(t, "later")
+	due := f.AddHandler(t, "due")
 	f.Exec(t, `INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, status, max_retry_count)
 SELECT id, handler, $1, now(), now() + hours * interval '1 h', 'FAILED', 2
 FROM (VALUES (1, $2::bigint, 1), (2, $3, 1), (3, $3, -1)) AS d (id, handler, hours)`, f.SourceID, later, due)
@@ -148,7 +149,8 @@ func TestSampledErrors(t *testing.T) {
 		f.NewMessage("f"))
 	claims := f.MustClaim(t, 6)
 	answered := func(r inbox.Result, text string) inbox.Result {
-		r.ResponseStatus, r.Error = 200, text
+		r.ResponseStatus = 200
+		r.Error = text
 		return r
 	}
 	f.MustRecord(t, answered(storetest.Failed(claims[0]), "ok"), answered(storetest.Failed(claims[1]), "ok"),
@@ -161,7 +163,8 @@ func TestSampledErrors(t *testing.T) {
 		t.Errorf("Errors = %q, want each error of a 200 once, and an empty one for the 500", got)
 	}
 	f.Exec(t, `UPDATE delivery SET last_error = 'ok' WHERE last_error = 'fail'`)
-	if got = f.vitals(t, nil).Counts.Errors[claims[0].Handler]; !slices.Contains(got.Failed, "fail") {
+	got = f.vitals(t, nil).Counts.Errors[claims[0].Handler]
+	if !slices.Contains(got.Failed, "fail") {
 		t.Errorf("Errors = %q, want the earlier attempt's error too", got)
 	}
 }

@@ -15,7 +15,9 @@ func TestListenerMessages(t *testing.T) {
 	f := newFixture(t)
 	since := time.Now().Add(-time.Hour)
 	f.MustInsert(t, f.NewMessage("before"))
-	all, paid, outside := f.Listen(t, time.Time{}, "*"), f.Listen(t, time.Time{}, "pa*"), f.Listen(t, since, "*")
+	all := f.Listen(t, time.Time{}, "*")
+	paid := f.Listen(t, time.Time{}, "pa*")
+	outside := f.Listen(t, since, "*")
 	outside.Within = &inbox.Reach{Sources: []int64{}}
 
 	slow, err := f.Pool.Begin(t.Context())
@@ -27,7 +29,8 @@ func TestListenerMessages(t *testing.T) {
 		t.Fatal(err)
 	}
 	unrouted := f.NewMessage("unrouted")
-	unrouted.MessageType, unrouted.Routes = "shipped", nil
+	unrouted.MessageType = "shipped"
+	unrouted.Routes = nil
 	f.MustInsert(t, f.NewMessage("a"), unrouted, f.NewMessage("b"), f.Keyed("fact", "k"))
 	f.MustInsert(t, f.Keyed("repeated fact", "k"))
 	all.Want(t, "a", "unrouted", "b", "fact")
@@ -73,7 +76,8 @@ func TestListenerLifecycle(t *testing.T) {
 		}
 		return inbox.Actor{Name: name, TokenID: token.ID}
 	}
-	ann, bob := actor("ann"), actor("bob")
+	ann := actor("ann")
+	bob := actor("bob")
 	for _, name := range []string{"killed", "running", "stopped"} {
 		l := &inbox.Listener{Name: name, Sources: []string{"shop"}, MessageTypes: []string{"*"}}
 		if _, err := f.CreateListener(t.Context(), ann, l, time.Time{}); err != nil {
@@ -106,7 +110,8 @@ func TestListenerLifecycle(t *testing.T) {
 		"ann listener.create stopped", "ann listener.create running", "ann listener.create killed",
 	}
 	slices.Sort(got)
-	if slices.Sort(want); !slices.Equal(got, want) {
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
 		t.Errorf("the audit log has %q, want %q", got, want)
 	}
 }

@@ -72,16 +72,19 @@ func (db *DB) selectForListener(
 				continue
 			}
 			size += e.Message.BodySize
-			if n := len(page.Messages); n == limit || n > 0 && size > maxListenerPage {
-				page.Next, page.More = p.String(), true
+			if n := len(page.Messages); n == limit || (n > 0 && size > maxListenerPage) {
+				page.Next = p.String()
+				page.More = true
 				return page, before, nil
 			}
 			before = append(before, *span)
-			page.Messages, span.After = append(page.Messages, e.Message), e.key
+			page.Messages = append(page.Messages, e.Message)
+			span.After = e.key
 		}
 		if part.full {
 			span.After = part.last
-			page.Next, page.More = p.String(), true
+			page.Next = p.String()
+			page.More = true
 			return page, before, nil
 		}
 	}
@@ -149,7 +152,8 @@ func tailBackdated(
 		wanted         bool
 	)
 	_, err = pgx.ForEachRow(rows, []any{&entry, &message, &no, &wanted}, func() error {
-		part.last, part.full = tailRowKey{ID: entry}, no == tailStep
+		part.last = tailRowKey{ID: entry}
+		part.full = no == tailStep
 		if wanted {
 			found.Add(message, time.Time{})
 			entries[message] = entry

@@ -91,8 +91,8 @@ var snapshotPattern = regexp.MustCompile(`^[0-9]{1,19}:[0-9]{1,19}:([0-9]{1,19}(
 
 func parseTailPosition(text string) (p tailPosition, err error) {
 	if json.Unmarshal([]byte(text), &p) != nil || !snapshotPattern.MatchString(p.Seen.Snapshot) ||
-		p.Span != nil && (!snapshotPattern.MatchString(p.Span.Until.Snapshot) ||
-			p.Span.Table < 0 || p.Span.Table >= len(tailTables)) {
+		(p.Span != nil && (!snapshotPattern.MatchString(p.Span.Until.Snapshot) ||
+			p.Span.Table < 0 || p.Span.Table >= len(tailTables))) {
 		return tailPosition{}, fmt.Errorf("read the position: %w", inbox.ErrRefused)
 	}
 	return p, nil
@@ -179,10 +179,12 @@ func (db *DB) readSpan(ctx context.Context, f inbox.Filter, p tailPosition) (pag
 		}
 		if part.full {
 			span.After = part.last
-			page.Next, page.More = p.String(), true
+			page.Next = p.String()
+			page.More = true
 			return page, nil
 		}
-		span.Table, span.After = span.Table+1, tailRowKey{}
+		span.Table = span.Table + 1
+		span.After = tailRowKey{}
 	}
 	page.Next = tailPosition{Seen: p.Span.Until}.String()
 	return page, nil
@@ -217,8 +219,9 @@ func (m *tailMoment) find(t openTransaction) *openTransaction {
 // mayHaveEnded reports whether a transaction may have ended between two moments. PostgreSQL briefly keeps listing a
 // transaction that other sessions already see as ended, but no longer as one that has written.
 func mayHaveEnded(t openTransaction, before, after *tailMoment) bool {
-	was, is := before.find(t), after.find(t)
-	return is == nil || was == nil || was.wrote && !is.wrote
+	was := before.find(t)
+	is := after.find(t)
+	return is == nil || was == nil || (was.wrote && !is.wrote)
 }
 
 func (t openTransaction) same(o openTransaction) bool {
@@ -284,7 +287,8 @@ func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 	}
 	until := tailView{Snapshot: after.snapshot, Mark: seen.Mark, Young: seen.Young}
 	if before.mark.At.Sub(seen.Young.At) >= tailSlack {
-		until.Mark, until.Young = seen.Young, before.mark
+		until.Mark = seen.Young
+		until.Young = before.mark
 	}
 	if snapshotXmax(after.snapshot) < snapshotXmax(seen.Snapshot) {
 		return nil, errForeignPosition

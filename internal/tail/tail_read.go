@@ -67,7 +67,8 @@ func tailMessages(
 		isWanted bool
 	)
 	_, err = pgx.ForEachRow(rows, []any{&id, &at, &no, &isWanted}, func() error {
-		part.last, part.full = tailRowKey{ID: id}, no == tailStep
+		part.last = tailRowKey{ID: id}
+		part.full = no == tailStep
 		if isWanted {
 			found.Add(id, at)
 		}
@@ -157,7 +158,8 @@ func scanNewOutcome(row pgx.CollectableRow) (*ledgerRow, error) {
 		&r.ReplayNo, &r.RetryCount, &r.ResponseStatus, &duration, &r.LastError, &result, &r.MaxRetryCount, &r.ReceivedAt,
 		&claimedAt, &r.OrderingKey, &r.no, &r.isWanted)
 	r.Duration, r.ClaimedAt = pg.OrZero(duration), pg.OrZero(claimedAt)
-	r.Status, r.FinishedAt = inbox.Status(result), r.key.At
+	r.Status = inbox.Status(result)
+	r.FinishedAt = r.key.At
 	r.key.ID, r.key.Handler, r.key.ClaimSeq = r.Message, r.DeliveryID.Handler, r.ClaimSeq
 	return &r, err
 }
@@ -189,7 +191,8 @@ func tailLedger(
 	}
 	var ids pg.IDSpan
 	for _, r := range found {
-		part.last, part.full = r.key, r.no == tailStep
+		part.last = r.key
+		part.full = r.no == tailStep
 		if r.isWanted {
 			ids.Add(r.Message, r.ReceivedAt)
 		}
@@ -207,7 +210,10 @@ func tailLedger(
 		if !r.isWanted || m == nil {
 			continue
 		}
-		r.MessageID, r.MessageType, r.BizKey, r.ReceivedAt = m.MessageID, m.MessageType, m.BizKey, m.ReceivedAt
+		r.MessageID = m.MessageID
+		r.MessageType = m.MessageType
+		r.BizKey = m.BizKey
+		r.ReceivedAt = m.ReceivedAt
 		if r.Status == "" {
 			r.failed(m)
 		}
@@ -228,9 +234,12 @@ func (r *ledgerRow) failed(m *inbox.MessageState) {
 		return
 	}
 	now := m.Deliveries[i]
-	r.OrderingKey, r.MaxRetryCount = now.OrderingKey, now.MaxRetryCount
+	r.OrderingKey = now.OrderingKey
+	r.MaxRetryCount = now.MaxRetryCount
 	if now.ClaimSeq == r.ClaimSeq && (now.Status == inbox.Failed || now.Status == inbox.ManualRequired) {
-		r.Status, r.RetryCount, r.NextRetryTime = now.Status, now.RetryCount, now.NextRetryTime
+		r.Status = now.Status
+		r.RetryCount = now.RetryCount
+		r.NextRetryTime = now.NextRetryTime
 		return
 	}
 	r.RetryCount = min(r.RetryCount+1, r.MaxRetryCount)

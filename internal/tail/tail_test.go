@@ -54,7 +54,8 @@ func (l *tailer) next(t *testing.T) (events []string) {
 		for _, e := range page.Events {
 			events = append(events, tell(e))
 		}
-		l.position, more = page.Next, page.More
+		l.position = page.Next
+		more = page.More
 	}
 	return events
 }
@@ -84,7 +85,8 @@ func TestTail(t *testing.T) {
 	all.want(t)
 
 	unrouted := f.NewMessage("unrouted")
-	unrouted.Routes, unrouted.MessageType = nil, "unpaid"
+	unrouted.Routes = nil
+	unrouted.MessageType = "unpaid"
 	f.MustInsert(t, f.NewMessage("first"), unrouted)
 	all.want(t, "first PENDING", "unrouted UNROUTED")
 	all.want(t)
@@ -173,7 +175,8 @@ SELECT nextval('inbox_message_id'), now(), $1, 'm' || i, 'paid', '', '', '' FROM
 	f.Exec(t, `
 INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, result)
 SELECT id, $1, source_id, received_at, now(), 'DONE' FROM inbox_message`, f.HandlerID)
-	pages, seen := 0, make(map[string]int)
+	pages := 0
+	seen := make(map[string]int)
 	for more := true; more; pages++ {
 		page, err := f.Tail(t.Context(), inbox.Filter{}, tail.position)
 		if err != nil {
@@ -182,10 +185,12 @@ SELECT id, $1, source_id, received_at, now(), 'DONE' FROM inbox_message`, f.Hand
 		if len(page.Events) > n {
 			t.Fatalf("a page has %d events", len(page.Events))
 		}
-		tail.position, more = page.Next, page.More
+		tail.position = page.Next
+		more = page.More
 		if pages%2 == 1 && len(page.Events) > 100 {
 			page.Events = page.Events[:100]
-			tail.position, more = page.Events[99].After, true
+			tail.position = page.Events[99].After
+			more = true
 		}
 		for _, e := range page.Events {
 			seen[tell(e)]++
@@ -242,7 +247,10 @@ func TestTailOfLateCommits(t *testing.T) {
 	}
 	early := begin("before the tail")
 	tail := f.tail(t, inbox.Filter{}, time.Time{})
-	short, long, idle, undone := begin("short"), begin("long"), begin(""), begin("undone")
+	short := begin("short")
+	long := begin("long")
+	idle := begin("")
+	undone := begin("undone")
 	f.MustInsert(t, f.NewMessage("first"))
 	tail.want(t, "first PENDING")
 	tail.want(t)
@@ -331,7 +339,8 @@ func TestTailUnderLoad(t *testing.T) {
 					seen[e.Message.MessageID]++
 				}
 				// The first empty page may have been the remainder of a truncated page.
-				if quiet++; !ended || len(page.Events) > 0 || page.More {
+				quiet++
+				if !ended || len(page.Events) > 0 || page.More {
 					quiet = 0
 				}
 			}

@@ -23,7 +23,7 @@ type seenHandler struct {
 
 func (s *seenHandler) needsCheck(now time.Time) bool {
 	settled := s.seenAt.Add(slowestInsert)
-	return s.checkedAt.IsZero() || s.checkedAt.Before(settled) && now.After(settled)
+	return s.checkedAt.IsZero() || (s.checkedAt.Before(settled) && now.After(settled))
 }
 
 // applyDelays shortens a page of delays at the handlers that have changed, and reports whether there were any. The

@@ -11,7 +11,7 @@ import (
 func (r *relay) wantFault(t *testing.T, want string) {
 	t.Helper()
 	err := r.Store.(interface{ Check(context.Context) error }).Check(t.Context())
-	if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+	if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 		t.Errorf("Check = %v, want %q", err, want)
 	}
 }
@@ -19,7 +19,8 @@ func (r *relay) wantFault(t *testing.T, want string) {
 func TestRowLevelSecurity(t *testing.T) {
 	t.Parallel()
 	s := newService(t)
-	role, owner := s.Config().ConnConfig.Database+"_relay", s.Config().ConnConfig.User
+	role := s.Config().ConnConfig.Database + "_relay"
+	owner := s.Config().ConnConfig.User
 	s.run(t, `CREATE ROLE `+role+`; CREATE ROLE `+role+`_group ROLE `+role+`; GRANT `+role+` TO "`+owner+`";
 GRANT USAGE ON SCHEMA shop TO `+role+`; GRANT SELECT, UPDATE, DELETE ON ALL TABLES IN SCHEMA shop TO `+role)
 	t.Cleanup(func() {
@@ -54,7 +55,8 @@ GRANT USAGE ON SCHEMA shop TO `+role+`; GRANT SELECT, UPDATE, DELETE ON ALL TABL
 				s.run(t, `CREATE POLICY `+name+policy)
 				defer s.run(t, `DROP POLICY `+name)
 			}
-			if r.wantFault(t, test.want); test.want == "" {
+			r.wantFault(t, test.want)
+			if test.want == "" {
 				s.useEveryStatement(t, r)
 			}
 		})

@@ -21,8 +21,8 @@ func leads(t *testing.T, text, want string) {
 	}
 	defer store.Close()
 	_, err = store.Lead(t.Context(), "one", time.Minute)
-	if want == "" && err != nil || want != "" && (!errors.Is(err, inbox.ErrUnavailable) ||
-		!strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret")) {
+	if (want == "" && err != nil) || (want != "" && (!errors.Is(err, inbox.ErrUnavailable) ||
+		!strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret"))) {
 		t.Errorf("%s: %v, want %q", text, err, want)
 	}
 }

@@ -144,7 +144,7 @@ func testOddColumns(t *testing.T, s *service) {
 				}
 				there := false
 				for _, p := range parked {
-					there = there || p.MessageType == "odd" && (p.LastError != "as the test wants it")
+					there = there || (p.MessageType == "odd" && (p.LastError != "as the test wants it"))
 				}
 				if there != (test.want == "parked") {
 					t.Errorf("%s: parked %+v", test.columns, parked)
@@ -262,7 +262,8 @@ func TestNewTasksAlone(t *testing.T) {
 func TestClockWasAhead(t *testing.T) { everywhere(t, testClockWasAhead) }
 
 func testClockWasAhead(t *testing.T, s *service) {
-	one, two := s.relay(t, "one").lead(t), s.relay(t, "two")
+	one := s.relay(t, "one").lead(t)
+	two := s.relay(t, "two")
 	s.write(t, "order-1", "a", "b")
 	one.claim(t, inbox.OrderedTasks, 1, time.Time{})
 	for _, ahead := range []string{

@@ -94,7 +94,7 @@ func (s *mysqlStore) transact(ctx context.Context, what string, f func(tx *sql.C
 			return err
 		}
 		myErr, ok := errors.AsType[*mysql.MySQLError](err)
-		again := errors.Is(err, driver.ErrBadConn) || ok && (myErr.Number == 1213 || myErr.Number == 1205)
+		again := errors.Is(err, driver.ErrBadConn) || (ok && (myErr.Number == 1213 || myErr.Number == 1205))
 		if !again || tries == 3 {
 			return s.fail(what, err)
 		}

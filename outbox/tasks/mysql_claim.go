@@ -80,7 +80,8 @@ func (s *mysqlStore) ready(ctx context.Context, wants []inbox.Want) (map[int64][
 			at    sql.Null[int64]
 		)
 		err := row.Scan(&place, &r.id, &at)
-		if r.at = at.V; place == 0 {
+		r.at = at.V
+		if place == 0 {
 			now = r.at
 		}
 		places[place] = append(places[place], r)
@@ -104,13 +105,15 @@ type ready struct {
 func merge(once, later []ready, now int64) []int64 {
 	slices.SortFunc(once, func(a, b ready) int { return cmp.Compare(a.id, b.id) })
 	slices.SortFunc(later, func(a, b ready) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.id, b.id)) })
-	ids, written := make([]int64, 0, len(once)+len(later)), int64(0)
+	ids := make([]int64, 0, len(once)+len(later))
+	written := int64(0)
 	for _, r := range once {
 		if r.at <= now {
 			written = max(written, r.at)
 		}
 		for len(later) > 0 && later[0].at <= written {
-			ids, later = append(ids, later[0].id), later[1:]
+			ids = append(ids, later[0].id)
+			later = later[1:]
 		}
 		ids = append(ids, r.id)
 	}

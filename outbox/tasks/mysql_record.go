@@ -94,7 +94,8 @@ func (s *mysqlStore) record(
 			done = append(done, t.id)
 		case r.Verdict == inbox.VerdictRelease:
 			released = append(released, t.id)
-			if status = inbox.TaskInit; t.retryCount > 0 {
+			status = inbox.TaskInit
+			if t.retryCount > 0 {
 				status = inbox.Failed
 			}
 		default:

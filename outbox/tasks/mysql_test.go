@@ -97,7 +97,7 @@ func TestMySQLOverTLS(t *testing.T) {
 			} {
 				s := &service{url: db.URL + "&" + parameter}
 				_, err := s.relay(t, "one").Lead(t.Context(), "one", time.Minute)
-				if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+				if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 					t.Errorf("with %s: %v, want %q", parameter, err, want)
 				}
 			}
@@ -129,7 +129,8 @@ func TestPastedMySQLURLs(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			socket, login := at.Query().Get("socket"), user+":"+password+"@"
+			socket := at.Query().Get("socket")
+			login := user + ":" + password + "@"
 			rest := "db" + at.Path + "?" + at.RawQuery
 			for text, want := range map[string]string{
 				"mysql://" + login + rest + "&ssl-mode=REQUIRED":                               "",

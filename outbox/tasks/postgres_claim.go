@@ -136,9 +136,11 @@ func (l *pollState) done(at time.Time, running []string, seen int64) {
 		now[xid] = from
 	}
 	before := l.at.Time
-	if l.running, l.at, l.seen = now, timestamp(at.Add(-beginSlack)), seen; at.Before(before) {
+	l.running, l.at, l.seen = now, timestamp(at.Add(-beginSlack)), seen
+	if at.Before(before) {
 		// The clock was set back, so the rows written in the meantime have times in the future.
-		l.at, l.seen = timestamp(time.Time{}), firstID
+		l.at = timestamp(time.Time{})
+		l.seen = firstID
 	}
 }
 

@@ -182,7 +182,8 @@ func (s *pgStore) Reclaim(
 		now     time.Time
 	)
 	if time.Since(s.fullScanAt) >= expiredEvery {
-		s.expired, s.fullScanAt = time.Time{}, time.Now()
+		s.expired = time.Time{}
+		s.fullScanAt = time.Now()
 	}
 	err := pgx.BeginTxFunc(ctx, s.pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
 		if err := tx.QueryRow(ctx, `SELECT now()`).Scan(&now); err != nil {
@@ -204,7 +205,9 @@ func (s *pgStore) Reclaim(
 				r.Handler = inbox.OrderedTasks
 			}
 			r.Token, r.Delay = token.Bytes, delay(r.Handler, r.RetryCount)
-			r.Verdict, r.Class, r.Error = inbox.VerdictRetry, inbox.ClassLeaseExpired, leaseExpired
+			r.Verdict = inbox.VerdictRetry
+			r.Class = inbox.ClassLeaseExpired
+			r.Error = leaseExpired
 			return r, err
 		})
 		if err != nil || len(expired) == 0 {

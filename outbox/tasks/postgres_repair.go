@@ -81,7 +81,8 @@ func (s *pgStore) repair(ctx context.Context, from int64) (last int64, err error
 				id *int64
 			)
 			err := row.Scan(&n, &id)
-			if full = n == repairPageSize; id != nil {
+			full = n == repairPageSize
+			if id != nil {
 				last = *id
 			}
 			return err

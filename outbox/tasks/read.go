@@ -57,7 +57,8 @@ func (s *pgStore) read(ctx context.Context, claims []inbox.Claim, messages map[i
 		)
 		err = row.Scan(&id, &m.MessageID, &m.MessageType, &m.BizKey, &m.OrderingKey, &headers, &contentType, &m.Body,
 			&written)
-		if complete(&m, headers, contentType); written != nil {
+		complete(&m, headers, contentType)
+		if written != nil {
 			m.EventTime = *written
 		}
 		messages[id] = &m

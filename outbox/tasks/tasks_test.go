@@ -138,7 +138,8 @@ func testLateCommit(t *testing.T, s *service) {
 			s := s.another(t)
 			r := s.relay(t, "one").lead(t)
 			r.claim(t, track, 5, time.Time{})
-			late, dropped := s.begin(t), s.begin(t)
+			late := s.begin(t)
+			dropped := s.begin(t)
 			s.event(t, late, outbox.Event{Type: "late", OrderingKey: key})
 			s.event(t, dropped, outbox.Event{Type: "rolled-back", OrderingKey: key})
 			s.write(t, key, "quick")
@@ -176,7 +177,7 @@ func testBodyLimit(t *testing.T, s *service) {
 		t.Fatalf("read %d events, %v", len(messages), err)
 	}
 	for i, there := range []bool{true, false, true} {
-		if m := messages[claims[i].Message]; (m.Body != nil) != there || there && string(m.Body) != bodies[i] {
+		if m := messages[claims[i].Message]; (m.Body != nil) != there || (there && string(m.Body) != bodies[i]) {
 			t.Errorf("event %d has a body of %d bytes, of %d", i, len(m.Body), len(bodies[i]))
 		}
 	}
@@ -226,7 +227,8 @@ func testNotBefore(t *testing.T, s *service) {
 func TestOrderedTasksAreOfOneInstance(t *testing.T) { everywhere(t, testOrderedTasksAreOfOneInstance) }
 
 func testOrderedTasksAreOfOneInstance(t *testing.T, s *service) {
-	one, two := s.relay(t, "one").lead(t), s.relay(t, "two")
+	one := s.relay(t, "one").lead(t)
+	two := s.relay(t, "two")
 	s.write(t, "order-1", "a", "b")
 	if term, err := two.Lead(t.Context(), "two", time.Hour); err != nil || term != 0 {
 		t.Fatalf("a second leader: %d, %v", term, err)
@@ -250,7 +252,8 @@ func testOrderedTasksAreOfOneInstance(t *testing.T, s *service) {
 func TestReclaim(t *testing.T) { everywhere(t, testReclaim) }
 
 func testReclaim(t *testing.T, s *service) {
-	one, two := s.relay(t, "one").lead(t), s.relay(t, "two")
+	one := s.relay(t, "one").lead(t)
+	two := s.relay(t, "two")
 	s.write(t, "order-1", "a", "b")
 	s.write(t, "", "plain")
 	ordered, _ := one.claim(t, inbox.OrderedTasks, 1, time.Time{})
@@ -487,7 +490,8 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 	// read returns how many entries of the index a new instance reads while it works.
 	read := func(work func(*relay)) int {
 		t.Helper()
-		r, before := s.relay(t, "one"), total
+		r := s.relay(t, "one")
+		before := total
 		work(r)
 		r.Close()
 		pgstats.Await(t, s.Config().ConnString(), "inboxd")
@@ -521,7 +525,8 @@ func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 			}
 		}
 	}
-	bounded, unbounded := read(one(bound)), read(one(time.Time{}))
+	bounded := read(one(bound))
+	unbounded := read(one(time.Time{}))
 	t.Logf("%d entries from the bound and %d from the beginning", bounded, unbounded)
 	if bounded > 10 || unbounded < batch*rounds {
 		t.Errorf("a claim reads %d entries, and without a bound %d: want a few, and all that is dead", bounded, unbounded)

@@ -68,7 +68,7 @@ func openFolder(parent string, owner int) (folder, error) {
 		return folder{}, err
 	}
 	// The name is predictable, and any user can write to the temporary directory.
-	if stat, ok := info.Sys().(*syscall.Stat_t); !info.IsDir() || ok && int(stat.Uid) != os.Geteuid() {
+	if stat, ok := info.Sys().(*syscall.Stat_t); !info.IsDir() || (ok && int(stat.Uid) != os.Geteuid()) {
 		return folder{}, fmt.Errorf("%s belongs to someone else", f.dir)
 	}
 	if err := os.Chmod(f.dir, 0o711); err != nil { // regardless of the umask

@@ -145,7 +145,8 @@ func (a *admin) run(ctx context.Context, f func(*pgx.Conn) error) error {
 	a.mu.Lock()
 	var conn *pgx.Conn
 	if n := len(a.idle); n > 0 {
-		conn, a.idle = a.idle[n-1], a.idle[:n-1]
+		conn = a.idle[n-1]
+		a.idle = a.idle[:n-1]
 	}
 	a.mu.Unlock()
 	if conn == nil {

@@ -146,7 +146,8 @@ func TestCluster(t *testing.T) {
 	t.Parallel()
 	var dir string
 	t.Run("user", func(t *testing.T) {
-		a, b := Cluster(t, map[string]string{"commit_delay": "100"}), Cluster(t, nil)
+		a := Cluster(t, map[string]string{"commit_delay": "100"})
+		b := Cluster(t, nil)
 		dir = a.Dir()
 		if _, err := connect(t, a.URL("")).Exec(t.Context(), insertSource); err != nil {
 			t.Fatal(err)
@@ -206,7 +207,9 @@ func TestSweep(t *testing.T) {
 		}
 		return dir
 	}
-	left, young, busy := make("1", 2*time.Hour), make("2", 0), make("3", 0)
+	left := make("1", 2*time.Hour)
+	young := make("2", 0)
+	busy := make("3", 0)
 	lock, err := tryLock(busy)
 	if err != nil || lock == nil {
 		t.Fatalf("tryLock = %v, %v", lock, err)
@@ -226,7 +229,8 @@ func TestSweep(t *testing.T) {
 
 func TestFolderOfSomeoneElse(t *testing.T) {
 	t.Parallel()
-	parent, elsewhere := t.TempDir(), t.TempDir()
+	parent := t.TempDir()
+	elsewhere := t.TempDir()
 	if err := os.Symlink(elsewhere, filepath.Join(parent, folderPrefix()+"1")); err != nil {
 		t.Fatal(err)
 	}

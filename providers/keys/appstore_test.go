@@ -87,7 +87,7 @@ func TestAppStore(t *testing.T) {
 			token := appleToken(t, tt.payload, tt.chain...)
 			store := keys.NewAppStore(trust(apple[2]))
 			got, err := store.Verify(token, now)
-			if !errors.Is(err, tt.want) || err == nil && string(got) != tt.payload {
+			if !errors.Is(err, tt.want) || (err == nil && string(got) != tt.payload) {
 				t.Fatalf("Verify = %s, %v; want %v", got, err, tt.want)
 			}
 			if _, err := store.Verify(appleToken(t, payload(now), apple...), now); err != nil {

@@ -18,8 +18,9 @@ func BenchmarkVerify(b *testing.B) {
 		signer crypto.Signer
 	}{{keys.RS256, rsaKey()}, {keys.ES256, ecKey()}, {keys.EdDSA, edKey()}} {
 		b.Run(string(bench.alg), func(b *testing.B) {
-			key, signature, d := parse(b, jwk(bench.signer.Public(), ""), bench.alg), sign(b, bench.signer, bench.alg, text),
-				keys.NewDigest(bench.alg)
+			key := parse(b, jwk(bench.signer.Public(), ""), bench.alg)
+			signature := sign(b, bench.signer, bench.alg, text)
+			d := keys.NewDigest(bench.alg)
 			signed := []byte(text)
 			b.ReportAllocs()
 			for b.Loop() {
@@ -72,7 +73,8 @@ func BenchmarkPayPal(b *testing.B) {
 // BenchmarkAppStore checks a notification whose certificates are cached.
 func BenchmarkAppStore(b *testing.B) {
 	chain := appleChain(appleKey(), marked(2, 1), marked(11, 1))
-	token, store := appleToken(b, `{}`, chain...), keys.NewAppStore(trust(chain[2]))
+	token := appleToken(b, `{}`, chain...)
+	store := keys.NewAppStore(trust(chain[2]))
 	b.ReportAllocs()
 	for b.Loop() {
 		if _, err := store.Verify(token, now); err != nil {

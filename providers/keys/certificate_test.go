@@ -111,7 +111,7 @@ func TestPublisherCertificates(t *testing.T) {
 			t.Parallel()
 			url := map[*keys.Publisher]string{keys.PayPal: payPalURL, keys.SNS: snsURL}[tt.publisher]
 			err := tt.publisher.Check(url, parse(t, tt.text, keys.RS256), tt.roots, tt.at)
-			if (err == nil) != tt.want || err != nil && !errors.Is(err, keys.ErrUnknownKey) {
+			if (err == nil) != tt.want || (err != nil && !errors.Is(err, keys.ErrUnknownKey)) {
 				t.Errorf("Check = %v, want success: %v", err, tt.want)
 			}
 		})

@@ -84,8 +84,9 @@ var now = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 // TestParse parses each key format, and verifies a signature of the original key with it. Private keys also sign.
 func TestParse(t *testing.T) {
 	t.Parallel()
-	rsaPrivate, ecPrivate, edPrivate := rsaKey().(*rsa.PrivateKey), ecKey().(*ecdsa.PrivateKey),
-		edKey().(ed25519.PrivateKey)
+	rsaPrivate := rsaKey().(*rsa.PrivateKey)
+	ecPrivate := ecKey().(*ecdsa.PrivateKey)
+	edPrivate := edKey().(ed25519.PrivateKey)
 	edPublic := edPrivate.Public().(ed25519.PublicKey)
 	spki := must(x509.MarshalPKIXPublicKey(rsaPrivate.Public()))
 	encoded := base64.StdEncoding.EncodeToString(spki)

@@ -33,7 +33,9 @@ func (p *Publisher) Mock(url string) (key, root string) {
 
 // MockAppStore returns the text of a new private key with the three certificates of a notification.
 func MockAppStore() string {
-	root, issuer, leaf := generate(ES256), generate(ES256), generate(ES256)
+	root := generate(ES256)
+	issuer := generate(ES256)
+	leaf := generate(ES256)
 	first := certify("Mock Root", root, nil, root)
 	second := certify("Mock Issuer", issuer, first, root, appStoreIssuer)
 	third := certify("Mock", leaf, second, issuer, appStoreLeaf)

@@ -97,7 +97,8 @@ func parsePEM(text []byte) (*Key, error) {
 	key := &Key{}
 	for range bytes.Count(text, []byte("-----BEGIN ")) {
 		var block *pem.Block
-		if block, text = pem.Decode(text); block == nil { // pem.Decode skips an invalid block
+		block, text = pem.Decode(text)
+		if block == nil { // pem.Decode skips an invalid block
 			return nil, errForm
 		}
 		if block.Type == "EC PARAMETERS" { // openssl writes the curve before the key, which also contains it
@@ -112,7 +113,8 @@ func parsePEM(text []byte) (*Key, error) {
 		case key.public != nil:
 			return nil, errSeveral
 		default:
-			key.public, key.private = part.public, part.private
+			key.public = part.public
+			key.private = part.private
 		}
 	}
 	if len(key.Chain) == 0 {
@@ -225,7 +227,8 @@ func parseJWKS(text []byte) ([]*Key, error) {
 			continue // a published symmetric key would not be secret
 		}
 		key := keyOf(jwk.Key)
-		key.ID, key.Chain = jwk.KeyID, jwk.Certificates
+		key.ID = jwk.KeyID
+		key.Chain = jwk.Certificates
 		found = append(found, key)
 	}
 	if len(found) == 0 {

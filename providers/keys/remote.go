@@ -230,7 +230,8 @@ func (r *Remote) fetch(address string, limit *rate.Limiter, load load) document 
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	d.tried, d.err = now, err
+	d.tried = now
+	d.err = err
 	if err == nil {
 		d.keys, d.due = found, now.Add(lasts)
 	}
@@ -246,8 +247,9 @@ func (r *Remote) fetch(address string, limit *rate.Limiter, load load) document 
 func (r *Remote) evict() {
 	var oldest string
 	for address, d := range r.documents {
-		o, empty := r.documents[oldest], len(d.keys) == 0
-		if oldest == "" || empty && len(o.keys) > 0 || empty == (len(o.keys) == 0) && d.tried.Before(o.tried) {
+		o := r.documents[oldest]
+		empty := len(d.keys) == 0
+		if oldest == "" || (empty && len(o.keys) > 0) || (empty == (len(o.keys) == 0) && d.tried.Before(o.tried)) {
 			oldest = address
 		}
 	}

@@ -121,7 +121,7 @@ func fail(status int) http.HandlerFunc {
 func find(t *testing.T, finder keys.Finder, id string, want error) {
 	t.Helper()
 	found, err := finder.Find(id)
-	if !errors.Is(err, want) || err == nil && (len(found) != 1 || found[0].ID != id) {
+	if !errors.Is(err, want) || (err == nil && (len(found) != 1 || found[0].ID != id)) {
 		t.Errorf("Find %s = %d keys, %v; want %v", id, len(found), err, want)
 	}
 }
@@ -199,11 +199,13 @@ func TestRefreshKeepsNobodyWaiting(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, publish("max-age=600", "a"))
 	finder := s.jwks(t, keysURL)
-	if find(t, finder, "a", nil); t.Failed() {
+	find(t, finder, "a", nil)
+	if t.Failed() {
 		return // no request would arrive below
 	}
 
-	arrived, release := make(chan struct{}), make(chan struct{})
+	arrived := make(chan struct{})
+	release := make(chan struct{})
 	s.becomes(func(w http.ResponseWriter, r *http.Request) {
 		close(arrived)
 		<-release
@@ -378,7 +380,8 @@ func TestMadeUpURLs(t *testing.T) {
 	t.Parallel()
 	leaf := issue(&x509.Certificate{}, otherRSA(), nil, nil)
 	s := newSite(t, payPal(leaf, leaf))
-	finder, other := s.Certificates(keys.PayPal), s.Certificates(keys.PayPal)
+	finder := s.Certificates(keys.PayPal)
+	other := s.Certificates(keys.PayPal)
 	var refused, postponed atomic.Int32
 	together(func(i int) {
 		_, err := finder.Find(fmt.Sprint(payPalURL, i))

@@ -10,8 +10,10 @@ import (
 
 func TestOpenWeChatPay(t *testing.T) {
 	t.Parallel()
-	key, nonce, associated, text := []byte("0123456789abcdef0123456789abcdef"), "abcdefghijkl", "transaction",
-		`{"out_trade_no":"1"}`
+	key := []byte("0123456789abcdef0123456789abcdef")
+	nonce := "abcdefghijkl"
+	associated := "transaction"
+	text := `{"out_trade_no":"1"}`
 	sealed, err := keys.SealWeChatPay(key, nonce, associated, []byte(text))
 	if err != nil {
 		t.Fatal(err)

@@ -209,8 +209,8 @@ var oracles = []oracle{
 	{
 		provider: "sendgrid", // official
 		verify: func(secret string, r *providers.Request) error {
-			signature, timestamp := r.Header.Get(eventwebhook.VerificationHTTPHeader),
-				r.Header.Get(eventwebhook.TimestampHTTPHeader)
+			signature := r.Header.Get(eventwebhook.VerificationHTTPHeader)
+			timestamp := r.Header.Get(eventwebhook.TimestampHTTPHeader)
 			return verdict(eventwebhook.VerifySignature(publicKey(secret).(*ecdsa.PublicKey), r.Body, signature, timestamp))
 		},
 		laxer: []lapse{

@@ -29,7 +29,8 @@ func TestLibrariesAcceptRenewedRequests(t *testing.T) {
 		former, _ := catalog.Mock(o.provider, o.variant)
 		source, _ := catalog.Mock(o.provider, o.variant)
 		signer, err := catalog.Resigner(source)
-		if must(err); signer.Scheme().Kind != resign.SharedSecret {
+		must(err)
+		if signer.Scheme().Kind != resign.SharedSecret {
 			continue
 		}
 		const url = "https://app.example/in"

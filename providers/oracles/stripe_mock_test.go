@@ -47,7 +47,8 @@ func (m *stripeMock) RoundTrip(r *http.Request) (*http.Response, error) {
 	m.stub.HandleRequest(w, r)
 	// stripe-mock always answers with the same last page. To get a request with a cursor too, the first answer says
 	// that more follows, and its event gets another id.
-	if m.requests = append(m.requests, r); len(m.requests) == 1 {
+	m.requests = append(m.requests, r)
+	if len(m.requests) == 1 {
 		body := regexp.MustCompile(`"has_more":\s*false`).ReplaceAll(w.Body.Bytes(), []byte(`"has_more":true`))
 		w.Body = bytes.NewBuffer(bytes.Replace(body, []byte(`"evt_`), []byte(`"evt_first`), 1))
 	}
@@ -74,7 +75,8 @@ func TestStripeMockAcceptsTheList(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if events = append(events, event); event.Item.MessageType == "" || event.Item.OrderingKey == "" {
+		events = append(events, event)
+		if event.Item.MessageType == "" || event.Item.OrderingKey == "" {
 			t.Errorf("event = %+v, want a type and an ordering key", event.Item)
 		}
 	}
@@ -89,7 +91,8 @@ func TestStripeMockAcceptsTheList(t *testing.T) {
 		query.Set(name, "no-number")
 		r.URL.RawQuery = query.Encode()
 		w := httptest.NewRecorder()
-		if mock.stub.HandleRequest(w, r); w.Code != http.StatusBadRequest {
+		mock.stub.HandleRequest(w, r)
+		if w.Code != http.StatusBadRequest {
 			t.Errorf("the status with a wrong %s = %d, want 400", name, w.Code)
 		}
 	}

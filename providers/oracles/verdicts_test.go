@@ -65,7 +65,8 @@ func compareVerdicts(t *testing.T, catalog *providers.Catalog, o oracle) {
 		}
 		r.Now = time.Now()
 
-		reason, theirs := doubt(v, r), o.verify(secret, r)
+		reason := doubt(v, r)
+		theirs := o.verify(secret, r)
 		if reason == "" && theirs != nil {
 			theirs = o.verify(secret, spellOut(r))
 		}
@@ -170,9 +171,11 @@ func spoil(random *rand.Rand, r *providers.Request) {
 		from := random.IntN(len(text) + 1)
 		texts[i] = text[:from] + pieces[random.IntN(len(pieces))] + text[min(len(text), from+random.IntN(3)):]
 	}
-	r.Body, r.RawQuery = []byte(texts[0]), texts[1]
+	r.Body = []byte(texts[0])
+	r.RawQuery = texts[1]
 	hosts := []string{"https://hooks.example.com", "https://hooks.example.com:443", "https://hooks.example.com:8443"}
-	if r.URL = hosts[random.IntN(len(hosts))] + "/in/x"; r.RawQuery != "" {
+	r.URL = hosts[random.IntN(len(hosts))] + "/in/x"
+	if r.RawQuery != "" {
 		r.URL += "?" + r.RawQuery
 	}
 	for i, name := range names {

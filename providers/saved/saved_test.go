@@ -11,7 +11,8 @@ import (
 func wide(text string, little bool) string {
 	var b strings.Builder
 	for _, unit := range utf16.Encode([]rune("\ufeff" + text)) {
-		high, low := byte(unit>>8), byte(unit)
+		high := byte(unit >> 8)
+		low := byte(unit)
 		if little {
 			high, low = low, high
 		}

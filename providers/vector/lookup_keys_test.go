@@ -40,7 +40,8 @@ func TestSuggestedLookupKeys(t *testing.T) {
 				t.Fatal(err)
 			}
 			samples, isSplit := samplesOf(t, catalog, source)
-			all, fitsSample := slices.Concat(samples, vectorMessages(t, name, isSplit)), false
+			all := slices.Concat(samples, vectorMessages(t, name, isSplit))
+			fitsSample := false
 			for _, key := range variant.LookupKeys {
 				source.LookupKeys = []string{key}
 				read, err := catalog.LookupKeys(source)

@@ -54,7 +54,8 @@ func TestReleasedVariants(t *testing.T) {
 	}
 	for line := range strings.Lines(string(text)) {
 		columns := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-		row, want := [3]string(columns), columns[3]
+		row := [3]string(columns)
+		want := columns[3]
 		if row[2] == defaultRow {
 			checkFormerDefault(t, catalog, row[0], want)
 		} else if got[row] != want {
@@ -76,7 +77,8 @@ func checkFormerDefault(t *testing.T, catalog *providers.Catalog, provider, form
 	}
 	for name := strings.Trim(former, `"`); name != p.Default; {
 		v, _ := p.Variant(name)
-		if name = v.ReplacedBy; name == "" {
+		name = v.ReplacedBy
+		if name == "" {
 			t.Errorf("%s: the default %s must replace the former default %s", provider, p.Default, former)
 			return
 		}

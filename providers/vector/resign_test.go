@@ -74,7 +74,7 @@ func resignVector(t *testing.T, catalog *providers.Catalog, v *Vector) bool {
 			case err != nil:
 				t.Errorf("%s, %s, with %s: %v", v.Provider, v.Name, name, err)
 			case len(got) != 1 || got[0].MessageType != item.MessageType || got[0].OrderingKey != item.OrderingKey ||
-				!item.Derived && got[0].MessageID != item.MessageID:
+				(!item.Derived && got[0].MessageID != item.MessageID):
 				t.Errorf("%s, %s, with %s: the app finds %+v, want %+v", v.Provider, v.Name, name, got, item)
 			}
 		}

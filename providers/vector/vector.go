@@ -100,7 +100,7 @@ func (v *Vector) Check(catalog *providers.Catalog) error {
 	}
 	// The vector may have been written when the sheet had a different default variant.
 	for _, former := range provider.Variants {
-		if (former.ReplacedBy != "" || former.Name != "" && former.Name == provider.Unnamed) &&
+		if (former.ReplacedBy != "" || (former.Name != "" && former.Name == provider.Unnamed)) &&
 			v.check(catalog, provider, []string{former.Name}) == nil {
 			return nil
 		}
@@ -293,7 +293,8 @@ func (v *Vector) source(provider *providers.Provider, variants []string) (source
 // sourceOf creates the source if the variant knows all keys in the config.
 func (v *Vector) sourceOf(variant providers.Variant) (*inbox.Source, error) {
 	source := &inbox.Source{Provider: v.Provider, Variant: variant.Name}
-	config, settings := map[string][]string{}, map[string]any{}
+	config := map[string][]string{}
+	settings := map[string]any{}
 	for name, value := range v.Config {
 		if value == nil || slices.Contains([]string{"now", "variant", "mode", "url", "notification_url", "key_id"},
 			name) || slices.Contains(ignoredSettings, name) {

@@ -19,7 +19,8 @@ func says(err error, text string) bool { return err != nil && strings.Contains(e
 func TestApacheLogins(t *testing.T) {
 	t.Parallel()
 	a := newApacheTopic(t, 1)
-	admin, user := loginOf(kafkatest.Admin), a.CreateUser(t)
+	admin := loginOf(kafkatest.Admin)
+	user := a.CreateUser(t)
 	a.AllowTopic(t, user, kmsg.ACLOperationWrite, a.name)
 	for _, tt := range []struct {
 		name, host, sasl string
@@ -50,7 +51,9 @@ func TestApacheLogins(t *testing.T) {
 func TestApachePermissionsToRead(t *testing.T) {
 	t.Parallel()
 	a := newApacheTopic(t, 1)
-	want, user, group := a.fill(t, "", 3), a.CreateUser(t), kafkatest.Name("group")
+	want := a.fill(t, "", 3)
+	user := a.CreateUser(t)
+	group := kafkatest.Name("group")
 	r := open(t, a.as(t, user, "&group="+group))
 	refused := func(what string) {
 		t.Helper()

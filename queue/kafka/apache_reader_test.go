@@ -30,16 +30,19 @@ func TestApacheReadsRecreatedTopic(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := newApacheTopic(t, 1)
-			old, r := a.fill(t, "old", 1), a.reader(t)
+			old := a.fill(t, "old", 1)
+			r := a.reader(t)
 			oldID := next(t, r)[0].Header.Get(inbox.HeaderQueueID)
 			if !tt.holdsBatch {
-				if expect(t, r, old...); tt.restarts {
+				expect(t, r, old...)
+				if tt.restarts {
 					r.Close()
 				}
 			}
 			a.recreate(t)
 			want := a.fill(t, "new", 8)
-			if t.Log(r.Settle(t.Context())); tt.restarts {
+			t.Log(r.Settle(t.Context()))
+			if tt.restarts {
 				r.Close()
 				r = a.reader(t)
 			}

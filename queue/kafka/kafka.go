@@ -147,7 +147,8 @@ func (c *client) close() {
 // find returns a topic's metadata. With an empty name, it only checks that the broker responds.
 func (c *client) find(ctx context.Context, name string) (topic kmsg.MetadataResponseTopic, err error) {
 	request := kmsg.NewPtrMetadataRequest()
-	request.Topics, request.IncludeTopicAuthorizedOperations = []kmsg.MetadataRequestTopic{}, c.asksRights
+	request.Topics = []kmsg.MetadataRequestTopic{}
+	request.IncludeTopicAuthorizedOperations = c.asksRights
 	if name != "" {
 		asked := kmsg.NewMetadataRequestTopic()
 		asked.Topic = &name

@@ -72,7 +72,8 @@ func (b *broker) start(t testing.TB) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.Cluster, b.ports = cluster, nil
+	b.Cluster = cluster
+	b.ports = nil
 	for _, address := range cluster.ListenAddrs() {
 		_, text, _ := net.SplitHostPort(address)
 		port, err := strconv.Atoi(text)
@@ -126,7 +127,8 @@ func take(t testing.TB, client *kgo.Client, last string) (all []queue.Outgoing) 
 				m.Header.Add(h.Key, string(h.Value))
 			}
 			m.ID, m.Type = m.Header.Get(inbox.HeaderQueueID), m.Header.Get(inbox.HeaderQueueType)
-			if all = append(all, m); m.ID == last {
+			all = append(all, m)
+			if m.ID == last {
 				return all
 			}
 		}
@@ -153,7 +155,8 @@ func TestContract(t *testing.T) {
 
 // runContract completes b with what is the same for all brokers, and runs the contract's tests.
 func runContract(t *testing.T, b queuetest.Broker, client func(testing.TB, ...kgo.Opt) *kgo.Client) {
-	b.Driver, b.TooLarge = kafka.Driver{}, 1<<20
+	b.Driver = kafka.Driver{}
+	b.TooLarge = 1 << 20
 	b.Put = func(t testing.TB, name string, messages ...queue.Outgoing) { put(t, client(t), name, messages...) }
 	b.Take = func(t testing.TB, name, last string) []queue.Outgoing {
 		return take(t, client(t, kgo.ConsumeTopics(name)), last)
@@ -225,7 +228,8 @@ func TestRecreatedTopic(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := start(t, options...)
-			r, w := open(t, config(t, b.url("topic=orders"), nil)), openWriter(t, config(t, b.url("topic=orders"), nil))
+			r := open(t, config(t, b.url("topic=orders"), nil))
+			w := openWriter(t, config(t, b.url("topic=orders"), nil))
 			before := map[string]bool{}
 			for n := 9; n > 0; n -= 3 { // without ids, only a shorter topic is seen to be another one
 				if err := b.CreateTopic("orders", 2, nil); err != nil {
@@ -299,7 +303,7 @@ func TestTooLargeForTopic(t *testing.T) {
 				}
 				random.Read(m.Body) // which can't be compressed
 				err := w.Write(t.Context(), &m)
-				if errors.Is(err, queue.ErrRefused) != (i == 25) || err != nil && i != 25 {
+				if errors.Is(err, queue.ErrRefused) != (i == 25) || (err != nil && i != 25) {
 					t.Errorf("%s writes %d bytes to the topic %s: %v", tt.user, len(m.Body), tt.topic, err)
 				}
 			})
@@ -311,7 +315,8 @@ func TestTooLargeForTopic(t *testing.T) {
 func TestBrokerAway(t *testing.T) {
 	t.Parallel()
 	b := start(t, kfake.SeedTopics(1, "orders"))
-	w, r := openWriter(t, config(t, b.url("topic=orders"), nil)), open(t, config(t, b.url("topic=orders"), nil))
+	w := openWriter(t, config(t, b.url("topic=orders"), nil))
+	r := open(t, config(t, b.url("topic=orders"), nil))
 	m := queue.Outgoing{ID: "1", Body: []byte("{}")}
 	if err := w.Write(t.Context(), &m); err != nil {
 		t.Fatal(err)
@@ -431,7 +436,8 @@ func TestHeaders(t *testing.T) {
 		r := open(t, config(t, b.url("topic=orders"), nil))
 		got := next(t, r)[0].Header.Get(tt.name)
 		if prefix, rest, ok := strings.Cut(tt.want, "*"); ok && prefix == "" {
-			got, tt.want = got[strings.IndexByte(got, '/'):], rest
+			got = got[strings.IndexByte(got, '/'):]
+			tt.want = rest
 		}
 		if got != tt.want {
 			t.Errorf("%v is read with %s: %q, want %q", tt.record.Headers, tt.name, got, tt.want)
@@ -475,7 +481,8 @@ func TestCredentials(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server.ClientAuth, server.ClientCAs = tls.RequireAndVerifyClientCert, server.RootCAs
+	server.ClientAuth = tls.RequireAndVerifyClientCert
+	server.ClientCAs = server.RootCAs
 	login := func(kind string) []kfake.Opt {
 		return []kfake.Opt{kfake.EnableSASL(), kfake.Superuser(kind, user, password)}
 	}
@@ -523,7 +530,7 @@ func TestToken(t *testing.T) {
 		oauth2.Token = func(context.Context) (string, error) { return token, nil }
 		for _, cfg := range []queue.Config{bearer, oauth2} {
 			err := openWriter(t, cfg).Check(t.Context())
-			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {
 				t.Errorf("Check = %v with a %s token, want %q", err, token, want)
 			}
 		}
@@ -607,7 +614,8 @@ func TestOldest(t *testing.T) {
 				if err := r.Settle(t.Context()); err != nil {
 					t.Fatal(err)
 				}
-				if want = want.Add(time.Minute); i == 2 {
+				want = want.Add(time.Minute)
+				if i == 2 {
 					want = time.Time{}
 				}
 			}

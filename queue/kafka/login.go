@@ -25,7 +25,7 @@ func login(cfg queue.Config) (who string, mechanism sasl.Mechanism, err error) {
 	extensions, err := saslExtensions(cfg.URL)
 	switch {
 	case err != nil:
-	case len(extensions) > 0 && (c == nil || c.Basic != nil || c.Bearer == "" && c.OAuth2 == nil):
+	case len(extensions) > 0 && (c == nil || c.Basic != nil || (c.Bearer == "" && c.OAuth2 == nil)):
 		err = invalid("has SASL extensions, which need the credentials bearer or oauth2")
 	case c != nil && len(c.Headers) > 0:
 		err = &inbox.InvalidError{Field: "credentials.headers", Detail: "can't be used with a queue"}

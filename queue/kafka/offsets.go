@@ -169,7 +169,8 @@ func (o *offsets) polled(fetched *kgo.FetchPartition, id topicID) {
 	p := o.of(fetched.Partition)
 	p.next = after(fetched.Records[len(fetched.Records)-1])
 	if id.known() {
-		p.end, p.verified = fetched.LastStableOffset, true
+		p.end = fetched.LastStableOffset
+		p.verified = true
 	}
 }
 
@@ -279,7 +280,8 @@ func (o *offsets) truncated(loss *kgo.ErrDataLoss) (gaps []inbox.QueueGap, rewin
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	p := o.of(loss.Partition)
-	if rewind = !p.verified; rewind {
+	rewind = !p.verified
+	if rewind {
 		p.next = at(-1)
 	} else {
 		gaps = o.gap(loss.Partition, loss.ResetTo, max(p.end, loss.ConsumedTo))
@@ -322,7 +324,8 @@ func listOffsets(
 	topic.Topic = name
 	for _, p := range partitions {
 		asked := kmsg.NewListOffsetsRequestTopicPartition()
-		asked.Partition, asked.Timestamp = p, time
+		asked.Partition = p
+		asked.Timestamp = time
 		topic.Partitions = append(topic.Partitions, asked)
 	}
 	request.Topics = append(request.Topics, topic)

@@ -157,7 +157,9 @@ func TestOffsetBelongsToTopicID(t *testing.T) {
 			return r
 		},
 		"while the commit is on its way": func(t *testing.T, b *broker, r queue.Reader, replace func()) queue.Reader {
-			arrived, replaced, settled := make(chan struct{}), make(chan struct{}), make(chan error)
+			arrived := make(chan struct{})
+			replaced := make(chan struct{})
+			settled := make(chan error)
 			b.ControlKey(kmsg.OffsetCommit.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
 				b.DropControl()
 				close(arrived)
@@ -230,7 +232,8 @@ func TestOffsetsOfOthers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := start(t, kfake.SeedTopics(1, "orders"))
-			values, metadata := fill(t, b, "", 0, 5), "inboxd-6c1f"
+			values := fill(t, b, "", 0, 5)
+			metadata := "inboxd-6c1f"
 			if tt.own {
 				metadata = "inboxd-topic-id:" + topicID(b)
 			}
@@ -328,7 +331,8 @@ func TestDeletedTopicIsGap(t *testing.T) {
 	for range 5 { // one for each fetch
 		produce(t, client, "orders", &kgo.Record{Value: make([]byte, 900_000)})
 	}
-	r, part := open(t, config(t, b.url("topic=orders"), nil)), topicID(b)+"/0"
+	r := open(t, config(t, b.url("topic=orders"), nil))
+	part := topicID(b) + "/0"
 	read := len(next(t, r))
 	recreate(t, b)
 	fill(t, b, "new", 0, 1)
@@ -341,7 +345,8 @@ func TestDeletedTopicIsGap(t *testing.T) {
 			}
 			break
 		}
-		if read += len(batch); len(batch) > 0 && string(batch[0].Body) == "new0" {
+		read += len(batch)
+		if len(batch) > 0 && string(batch[0].Body) == "new0" {
 			t.Fatal("the new topic is read, and the rest of the old one isn't reported")
 		}
 	}

@@ -33,7 +33,8 @@ func TestMemoryIsBounded(t *testing.T) {
 	for range n {
 		produce(t, client, "orders", &kgo.Record{Value: value})
 	}
-	before, most := liveHeap(), int64(0)
+	before := liveHeap()
+	most := int64(0)
 	r := open(t, config(t, b.url("topic=orders"), nil))
 	for read := 0; read < n; {
 		read += len(next(t, r))
@@ -42,7 +43,8 @@ func TestMemoryIsBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if t.Logf("at most %d MB", most/1e6); most > bound {
+	t.Logf("at most %d MB", most/1e6)
+	if most > bound {
 		t.Errorf("the reader takes %d MB for %d records of %d bytes, want %d MB at most", most/1e6, n, size, bound>>20)
 	}
 }

@@ -114,11 +114,13 @@ func (r *reader) Next(ctx context.Context, n int) ([]inbox.QueueMessage, error) 
 	if err != nil {
 		return nil, err
 	}
-	r.handed, r.batch = 0, n
+	r.handed = 0
+	r.batch = n
 	for err == nil {
 		switch {
 		case len(r.gaps) > 0:
-			err, r.gaps = &queue.GapError{Gaps: r.gaps}, nil
+			err = &queue.GapError{Gaps: r.gaps}
+			r.gaps = nil
 		case r.unverified, len(r.unsettled) == 0 && !r.found:
 			err = r.checkTopic(ctx)
 		case len(r.unsettled) == 0:
@@ -168,18 +170,19 @@ func (r *reader) checkTopic(ctx context.Context) error {
 		leaders[p.Leader] = true
 	}
 	r.leaders = len(leaders)
-	if id := topicID(topic.TopicID); r.offsets == nil || r.stale || id.known() && id != r.offsets.id {
+	if id := topicID(topic.TopicID); r.offsets == nil || r.stale || (id.known() && id != r.offsets.id) {
 		if err := r.subscribe(id); err != nil {
 			return err
 		}
 	}
-	r.found, r.unverified = true, false
+	r.found = true
+	r.unverified = false
 	return nil
 }
 
 // noteFailure records an error that may mean that the topic was deleted. Without topic ids, nothing else shows that.
 func (r *reader) noteFailure(err error) {
-	r.stale = r.stale || isGone(err) && r.offsets != nil && !r.offsets.id.known()
+	r.stale = r.stale || (isGone(err) && r.offsets != nil && !r.offsets.id.known())
 }
 
 // subscribe replaces the client by one that reads the topic with the given id.
@@ -187,7 +190,8 @@ func (r *reader) subscribe(id topicID) error {
 	next := &offsets{topic: r.topic, id: id, log: r.log, partitions: map[int32]*partition{}}
 	if old := r.offsets; old != nil {
 		unread := old.abandon()
-		if next.recreated = old.id.known() && id.known() && old.id != id; next.recreated {
+		next.recreated = old.id.known() && id.known() && old.id != id
+		if next.recreated {
 			r.gaps = append(r.gaps, unread...)
 			r.log.Warn().Str("topic", r.topic).Msg("the topic was recreated, and is read from its beginning")
 		}
@@ -243,7 +247,8 @@ func (r *reader) buffer(ctx context.Context, fetches kgo.Fetches) (failed error)
 			outOfRange = append(outOfRange, f.Partition)
 		case isLoss:
 			gaps, rewind := r.offsets.truncated(loss)
-			if r.gaps = append(r.gaps, gaps...); rewind {
+			r.gaps = append(r.gaps, gaps...)
+			if rewind {
 				seek[f.Partition] = at(0)
 			}
 		default:
@@ -275,7 +280,7 @@ func (r *reader) bufferTopic(topic kgo.FetchTopic, rewound map[int32]kgo.EpochOf
 			continue
 		}
 		r.offsets.polled(&topic.Partitions[i], id)
-		r.unverified = r.unverified || !id.known() && r.offsets.id.known()
+		r.unverified = r.unverified || (!id.known() && r.offsets.id.known())
 		for _, fetched := range p.Records {
 			r.unsettled = append(r.unsettled, record{fetched, id})
 		}
@@ -293,7 +298,7 @@ func (r *reader) skipRemoved(ctx context.Context, partitions []int32) error {
 	}
 	// Offsets are listed by topic name, so they may belong to a recreated topic.
 	topic, err := r.find(limited, r.topic)
-	if id := topicID(topic.TopicID); err != nil || id.known() && id != r.offsets.id {
+	if id := topicID(topic.TopicID); err != nil || (id.known() && id != r.offsets.id) {
 		r.found = false
 		return err
 	}
@@ -327,7 +332,8 @@ func (r *reader) Settle(ctx context.Context) error {
 func (r *reader) settle(ctx context.Context) error {
 	r.offsets.settled(r.unsettled[:r.handed])
 	clear(r.unsettled[:r.handed]) // release their memory
-	r.unsettled, r.handed = r.unsettled[r.handed:], 0
+	r.unsettled = r.unsettled[r.handed:]
+	r.handed = 0
 	err := r.offsets.commit(ctx, r.Client)
 	r.found = r.found && err == nil
 	return r.explain(err, r.topic)

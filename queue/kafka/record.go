@@ -143,7 +143,8 @@ func (f recordFormat) record(m *queue.Outgoing) *kgo.Record {
 	default:
 		record.Value = []byte{} // nil would delete the key from a compacted topic
 	}
-	if record.Key = original.Key; record.Key == nil && m.Key != "" {
+	record.Key = original.Key
+	if record.Key == nil && m.Key != "" {
 		record.Key = []byte(m.Key)
 	}
 	attributes := f.idAttributes(m, original.Headers)

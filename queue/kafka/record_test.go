@@ -124,7 +124,8 @@ func named(r *kgo.Record, part string) (found []string) {
 func TestMessageID(t *testing.T) {
 	t.Parallel()
 	b := start(t, kfake.SeedTopics(1, "orders"))
-	r, client := open(t, config(t, b.url("topic=orders"), nil)), b.client(t)
+	r := open(t, config(t, b.url("topic=orders"), nil))
+	client := b.client(t)
 	for _, tt := range []struct {
 		name   string
 		values []string
@@ -162,7 +163,8 @@ func TestMessageID(t *testing.T) {
 func TestOrderingKey(t *testing.T) {
 	t.Parallel()
 	b := start(t, kfake.SeedTopics(1, "orders"))
-	r, client := open(t, config(t, b.url("topic=orders"), nil)), b.client(t)
+	r := open(t, config(t, b.url("topic=orders"), nil))
+	client := b.client(t)
 	long := `{"schema":"` + strings.Repeat("x", 2000) + `","payload":{"id":1}}`
 	for key, want := range map[string]string{long: long, " ": "0x20", "": "", "\xff": "0xff", "0xff00": "0xff00"} {
 		produce(t, client, "orders", &kgo.Record{Key: []byte(key)})

@@ -75,7 +75,8 @@ func (r *reader) committed(ctx context.Context, id topicID, partitions []int32) 
 	request := kmsg.NewPtrOffsetFetchRequest()
 	request.Group = r.group
 	topic := kmsg.NewOffsetFetchRequestTopic()
-	topic.Topic, topic.Partitions = r.topic, partitions
+	topic.Topic = r.topic
+	topic.Partitions = partitions
 	request.Topics = append(request.Topics, topic)
 	response, err := request.RequestWith(ctx, r.Client)
 	if err == nil {

@@ -34,7 +34,8 @@ type topicConfig struct {
 func (c *client) describe(ctx context.Context, topic string) (topicConfig, error) {
 	found := topicConfig{size: defaultSize}
 	asked := kmsg.NewDescribeConfigsRequestResource()
-	asked.ResourceType, asked.ResourceName = kmsg.ConfigResourceTypeTopic, topic
+	asked.ResourceType = kmsg.ConfigResourceTypeTopic
+	asked.ResourceName = topic
 	asked.ConfigNames = []string{"max.message.bytes", "min.insync.replicas", "cleanup.policy"}
 	request := kmsg.NewPtrDescribeConfigsRequest()
 	request.Resources = append(request.Resources, asked)

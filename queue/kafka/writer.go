@@ -75,7 +75,8 @@ func (Driver) Writer(cfg queue.Config) (queue.Writer, error) {
 }
 
 func parseFormat(cfg queue.Config) (f recordFormat, err error) {
-	if f.topic = cfg.URL.Query.Get("topic"); !topicName.MatchString(strings.ReplaceAll(f.topic, typeMark, "x")) {
+	f.topic = cfg.URL.Query.Get("topic")
+	if !topicName.MatchString(strings.ReplaceAll(f.topic, typeMark, "x")) {
 		return f, errTopic
 	}
 	switch cfg.URL.Query.Get("timestamp") {

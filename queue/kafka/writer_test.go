@@ -50,7 +50,8 @@ func TestSizeLimitChanges(t *testing.T) {
 			t.Fatal(response, err)
 		}
 	}
-	w, confirmed := openWriter(t, config(t, b.url("topic=orders"), nil)), 0
+	w := openWriter(t, config(t, b.url("topic=orders"), nil))
+	confirmed := 0
 	for _, tt := range []struct {
 		limit                string
 		small, fits, refused int
@@ -64,7 +65,7 @@ func TestSizeLimitChanges(t *testing.T) {
 		for _, size := range []int{tt.small, tt.small, tt.small, tt.fits, tt.small, tt.refused, tt.small} {
 			writers.Go(func() {
 				err := w.Write(t.Context(), &queue.Outgoing{Body: make([]byte, size)})
-				if (err != nil) != (size == tt.refused) || err != nil && !errors.Is(err, queue.ErrRefused) {
+				if (err != nil) != (size == tt.refused) || (err != nil && !errors.Is(err, queue.ErrRefused)) {
 					t.Errorf("Write = %v for %d bytes, with a limit of %s", err, size, tt.limit)
 				}
 			})

@@ -184,7 +184,7 @@ func (r *reader) inspect(ctx context.Context, s *session) (*jetstream.ConsumerIn
 	defer cancel()
 	info, err := r.consumerInfo(ctx, s.config.Description)
 	if errors.Is(err, errForeign) || errors.Is(err, jetstream.ErrConsumerNotFound) ||
-		errors.Is(err, jetstream.ErrStreamNotFound) || err == nil && info.Config.DeliverSubject != s.config.DeliverSubject {
+		errors.Is(err, jetstream.ErrStreamNotFound) || (err == nil && info.Config.DeliverSubject != s.config.DeliverSubject) {
 		s.lose()
 	}
 	return info, err
@@ -195,7 +195,8 @@ func (r *reader) inspect(ctx context.Context, s *session) (*jetstream.ConsumerIn
 func (r *reader) takeOver(ctx context.Context, s *session) error {
 	missing := s.missing()
 	if missing != s.awaited {
-		s.awaited, s.progress = missing, time.Now()
+		s.awaited = missing
+		s.progress = time.Now()
 	}
 	switch {
 	case missing == 0 && s.config.AckWait != ackWait:
@@ -226,7 +227,7 @@ func (r *reader) takeOver(ctx context.Context, s *session) error {
 func (r *reader) record(ctx context.Context, s *session, info *jetstream.ConsumerInfo, stops bool) error {
 	has := &info.Config
 	isLatest := has.Metadata[keyReader] == r.id
-	isOutdated := has.AckWait != ackWait || has.Description != s.config.Description || !isLatest && !stops
+	isOutdated := has.AckWait != ackWait || has.Description != s.config.Description || (!isLatest && !stops)
 	if s.gaps != nil && s.missing() == 0 {
 		// A newer reader may acknowledge this reader's messages.
 		mark := s.gaps.bookmark(s.feed, stops && isLatest)

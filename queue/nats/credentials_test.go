@@ -26,11 +26,19 @@ import (
 func TestCredentials(t *testing.T) {
 	t.Parallel()
 	t.Run("token", func(t *testing.T) {
-		set := func(o *server.Options) { o.Username, o.Password, o.Authorization = "", "", "made-up-t0ken" }
+		set := func(o *server.Options) {
+			o.Username = ""
+			o.Password = ""
+			o.Authorization = "made-up-t0ken"
+		}
 		letsIn(t, natstest.New(t, set), "nats", &inbox.Credentials{Bearer: "made-up-t0ken"}, nil)
 	})
 	t.Run("OAuth 2", func(t *testing.T) {
-		set := func(o *server.Options) { o.Username, o.Password, o.Authorization = "", "", "made-up-t0ken" }
+		set := func(o *server.Options) {
+			o.Username = ""
+			o.Password = ""
+			o.Authorization = "made-up-t0ken"
+		}
 		letsIn(t, natstest.New(t, set), "nats", &inbox.Credentials{OAuth2: &inbox.OAuth2Credential{}},
 			func(context.Context) (string, error) { return "made-up-t0ken", nil })
 	})
@@ -51,7 +59,9 @@ func TestCredentials(t *testing.T) {
 		}
 		chain := text("CERTIFICATE", certificate.Certificate[0])
 		set := func(o *server.Options) {
-			o.Username, o.Password, o.TLS = "", "", true
+			o.Username = ""
+			o.Password = ""
+			o.TLS = true
 			o.TLSConfig = &tls.Config{
 				Certificates: own.TLS.Certificates, ClientAuth: tls.RequireAnyClientCert, MinVersion: tls.VersionTLS12,
 			}
@@ -69,8 +79,10 @@ func letsIn(
 	t.Helper()
 	for _, good := range []bool{false, true} {
 		cfg := broker{s}.config(t, "subject=orders", &inbox.Credentials{})
-		if cfg.URL.Scheme = scheme; good {
-			cfg.Credentials, cfg.Token = c, token
+		cfg.URL.Scheme = scheme
+		if good {
+			cfg.Credentials = c
+			cfg.Token = token
 		}
 		w, err := nats.Driver{}.Writer(cfg)
 		if err != nil {
@@ -115,8 +127,11 @@ func newAccount(t *testing.T) (func(*server.Options), string) {
 	accounts := &server.MemAccResolver{}
 	must(accounts.Store(accountID, accountToken))
 	return func(o *server.Options) {
-		o.Username, o.Password, o.JetStream = "", "", false
-		o.TrustedKeys, o.AccountResolver = []string{operatorID}, accounts
+		o.Username = ""
+		o.Password = ""
+		o.JetStream = false
+		o.TrustedKeys = []string{operatorID}
+		o.AccountResolver = accounts
 	}, string(file)
 }
 

@@ -32,7 +32,7 @@ func codeOf(err error) jetstream.ErrorCode {
 // isUnavailable reports whether the server is reachable and JetStream is not.
 func isUnavailable(err error) bool {
 	serverErr, ok := errors.AsType[*jetstream.APIError](err)
-	return errors.Is(err, client.ErrNoResponders) || ok && serverErr.Code == http.StatusServiceUnavailable
+	return errors.Is(err, client.ErrNoResponders) || (ok && serverErr.Code == http.StatusServiceUnavailable)
 }
 
 // explain adds the likely cause to server and client errors that don't state one.
@@ -78,7 +78,8 @@ func (d *denial) Error() string {
 		action = "subscribe"
 	}
 	tokens := strings.Split(d.subject, ".")
-	isAck, isFlow := strings.HasPrefix(right, "$JS.ACK."), strings.HasPrefix(right, "$JS.FC.")
+	isAck := strings.HasPrefix(right, "$JS.ACK.")
+	isFlow := strings.HasPrefix(right, "$JS.FC.")
 	switch {
 	case strings.HasPrefix(right, client.InboxPrefix):
 		right = client.InboxPrefix + ">"

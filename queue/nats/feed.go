@@ -122,7 +122,9 @@ func (f *feed) control(sent *client.Msg) {
 // caller must hold mu.
 func (f *feed) follows(number uint64) bool {
 	if !f.started {
-		f.started, f.first, f.number = true, number, number
+		f.started = true
+		f.first = number
+		f.number = number
 	}
 	f.lost = f.lost || number != f.number
 	return !f.lost
@@ -131,10 +133,12 @@ func (f *feed) follows(number uint64) bool {
 func (f *feed) add(m message) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.heard = time.Now(); !f.follows(m.number - 1) {
+	f.heard = time.Now()
+	if !f.follows(m.number - 1) {
 		return
 	}
-	f.number, f.arrived = m.number, f.heard
+	f.number = m.number
+	f.arrived = f.heard
 	i, known := slices.BinarySearchFunc(f.ahead, m.sequence, func(m message, sequence uint64) int {
 		return cmp.Compare(m.sequence, sequence)
 	})
@@ -152,12 +156,15 @@ func (f *feed) add(m message) {
 	case f.complete && (i < len(f.ahead) || m.sequence <= f.settled.sequence):
 		f.lost = true
 	default:
-		f.ahead, f.bytes = slices.Insert(f.ahead, i, m), f.bytes+m.size
+		f.ahead = slices.Insert(f.ahead, i, m)
+		f.bytes = f.bytes + m.size
 	}
 	f.passed = max(f.passed, m.sequence)
 	for i := len(f.ahead) - 1; f.bytes > maxAhead && i >= max(f.handed, 1); i-- {
 		if m := &f.ahead[i]; !m.evicted {
-			m.QueueMessage, m.evicted, f.bytes = inbox.QueueMessage{}, true, f.bytes-m.size
+			m.QueueMessage = inbox.QueueMessage{}
+			m.evicted = true
+			f.bytes = f.bytes - m.size
 		}
 	}
 }
@@ -197,7 +204,7 @@ func (f *feed) missing() int {
 func (f *feed) recount(now progress) (sawAll bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	sawAll = f.started && f.first <= f.before.number || !f.started && now.number == f.before.number
+	sawAll = (f.started && f.first <= f.before.number) || (!f.started && now.number == f.before.number)
 	switch {
 	case sawAll && now.floor >= f.before.sequence:
 		f.before.pending = 0
@@ -215,12 +222,14 @@ func (f *feed) batch(n int, last uint64) []inbox.QueueMessage {
 	if !f.complete {
 		return nil
 	}
-	batch, bytes := make([]inbox.QueueMessage, 0, min(n, len(f.ahead))), 0
+	batch := make([]inbox.QueueMessage, 0, min(n, len(f.ahead)))
+	bytes := 0
 	for _, m := range f.ahead[:cap(batch)] {
 		if m.evicted || m.sequence > last || bytes >= queue.BatchBytes {
 			break
 		}
-		batch, bytes = append(batch, m.QueueMessage), bytes+m.size
+		batch = append(batch, m.QueueMessage)
+		bytes = bytes + m.size
 	}
 	f.handed = len(batch)
 	return batch
@@ -235,7 +244,8 @@ func (f *feed) settle() (replies []string, more bool) {
 		replies[i], f.bytes = m.reply, f.bytes-m.size
 		f.settled = message{sequence: m.sequence, written: m.written}
 	}
-	f.ahead, f.handed = slices.Delete(f.ahead, 0, f.handed), 0
+	f.ahead = slices.Delete(f.ahead, 0, f.handed)
+	f.handed = 0
 	return replies, len(f.ahead) > 0
 }
 
@@ -246,9 +256,11 @@ func (f *feed) requestMore(c *connection) {
 	defer f.mu.Unlock()
 	for i, bytes := 0, 0; f.complete && i < len(f.ahead) && bytes < queue.BatchBytes; i++ {
 		m := &f.ahead[i]
-		if bytes += m.size; m.evicted && !m.requested {
+		bytes += m.size
+		if m.evicted && !m.requested {
 			_ = c.Publish(m.reply, nak) // safe, because the consumer has no delivery limit
-			m.requested, f.arrived = true, time.Now()
+			m.requested = true
+			f.arrived = time.Now()
 		}
 	}
 	if f.flow != "" {

@@ -75,7 +75,8 @@ func newGapFinder(name string, stream jetstream.StreamState, now progress, mark 
 }
 
 func (g *gapFinder) add(name string, from, to uint64) {
-	if from = max(from, g.ignored+1); from < to {
+	from = max(from, g.ignored+1)
+	if from < to {
 		g.gaps = append(g.gaps, inbox.QueueGap{Part: name, From: int64(from), To: int64(to)})
 	}
 }

@@ -15,7 +15,8 @@ import (
 
 func (b broker) makeWith(t *testing.T, config jetstream.StreamConfig) jetstream.Stream {
 	t.Helper()
-	config.Name, config.Subjects = "orders", []string{"orders.>"}
+	config.Name = "orders"
+	config.Subjects = []string{"orders.>"}
 	stream, err := b.JS.CreateStream(t.Context(), config)
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +80,8 @@ func TestGaps(t *testing.T) {
 				c, err := b.JS.PushConsumer(t.Context(), "orders", "inboxd")
 				bound = err != nil || c.CachedInfo().PushBound
 			}
-			if b.put(t, "orders", numbered(10, 1)...); tt.purge {
+			b.put(t, "orders", numbered(10, 1)...)
+			if tt.purge {
 				purge()
 			}
 			b.put(t, "orders", queue.Outgoing{Key: "0", Header: http.Header{}, Body: []byte("last")})

@@ -79,7 +79,7 @@ func headerName(name string) string {
 // message that came from NATS.
 func headerValue(value string, fromNATS bool) string {
 	isAltered := strings.ContainsAny(value, "\r\n") || strings.Trim(value, " \t") != value
-	if isAltered || !fromNATS && (!utf8.ValidString(value) || inbox.HTTPHeaderValue(value) != value) {
+	if isAltered || (!fromNATS && (!utf8.ValidString(value) || inbox.HTTPHeaderValue(value) != value)) {
 		return ":" + base64.StdEncoding.EncodeToString([]byte(value)) + ":"
 	}
 	return value

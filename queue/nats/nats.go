@@ -59,7 +59,8 @@ func newLink(cfg queue.Config) (*link, error) {
 		o.Servers = append(o.Servers, "nats://"+host)
 	}
 	o.Name = "inboxd " + cfg.Instance
-	o.PingInterval, o.MaxPingsOut = pingEvery, 2
+	o.PingInterval = pingEvery
+	o.MaxPingsOut = 2
 	o.SkipHostLookup = true // Dial resolves names itself and checks the addresses
 	// nats.go would resume its subscriptions on a new connection, although messages in flight were lost.
 	o.AllowReconnect = false
@@ -148,7 +149,8 @@ func (l *link) connect(ctx context.Context, closeIfDenied bool) (*connection, er
 	o.AsyncErrorCB = func(conn *client.Conn, _ *client.Subscription, err error) {
 		switch {
 		case errors.Is(err, client.ErrPermissionViolation):
-			if c.denied.Store(newDenial(err)); closeIfDenied {
+			c.denied.Store(newDenial(err))
+			if closeIfDenied {
 				conn.Close()
 			}
 		case errors.Is(err, client.ErrBadHeaderMsg):

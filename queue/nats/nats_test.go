@@ -404,7 +404,8 @@ func TestRights(t *testing.T) {
 		}}
 	}
 	b := broker{natstest.New(t, func(o *server.Options) {
-		o.Username, o.Password = "", ""
+		o.Username = ""
+		o.Password = ""
 		o.Users = []*server.User{
 			{Username: natstest.User, Password: natstest.Password},
 			who("none", "invoices.>"),

@@ -80,7 +80,8 @@ func (r *reader) begin(ctx context.Context) (context.Context, func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	ctx, cancel := context.WithCancelCause(ctx)
-	if r.cancel = cancel; r.closed {
+	r.cancel = cancel
+	if r.closed {
 		cancel(errClosed)
 	}
 	return ctx, func() {
@@ -205,7 +206,8 @@ func (r *reader) confirm(ctx context.Context, s *session) error {
 		s.lose()
 		return fmt.Errorf("acknowledge the stored messages: %w", r.failure(err))
 	}
-	s.unconfirmed, s.mayAck = "", true
+	s.unconfirmed = ""
+	s.mayAck = true
 	return nil
 }
 

@@ -38,11 +38,13 @@ func TestDomainBehindLeafNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	hub := broker{natstest.New(t, func(o *server.Options) {
-		o.ServerName, o.JetStreamDomain = "hub", "hub"
+		o.ServerName = "hub"
+		o.JetStreamDomain = "hub"
 		o.LeafNode.Host, o.LeafNode.Port = "127.0.0.1", int(address.Port())
 	})}
 	leaf := broker{natstest.New(t, func(o *server.Options) {
-		o.ServerName, o.JetStreamDomain = "leaf", "leaf"
+		o.ServerName = "leaf"
+		o.JetStreamDomain = "leaf"
 		to := "nats://" + natstest.User + ":" + natstest.Password + "@" + address.String()
 		o.LeafNode.Remotes = []*server.RemoteLeafOpts{{URLs: server.RoutesFromStr(to)}}
 	})}
@@ -74,7 +76,9 @@ func TestRightsOfAckSubjectsV2(t *testing.T) {
 	for lacks, has := range map[string][]string{acks: {flow}, flow: {acks}, "": {acks, flow}} {
 		has = append(has, "$JS.API.STREAM.INFO.orders", "$JS.API.CONSUMER.*.orders.inboxd")
 		b := broker{natstest.New(t, func(o *server.Options) {
-			o.Username, o.Password, o.FeatureFlags = "", "", map[string]bool{server.FeatureFlagJsAckFormatV2: true}
+			o.Username = ""
+			o.Password = ""
+			o.FeatureFlags = map[string]bool{server.FeatureFlagJsAckFormatV2: true}
 			o.Users = []*server.User{{Username: natstest.User, Password: natstest.Password}, {
 				Username: "source", Password: natstest.Password,
 				Permissions: &server.Permissions{Publish: &server.SubjectPermission{Allow: has}},
@@ -93,7 +97,8 @@ func TestRightsOfAckSubjectsV2(t *testing.T) {
 				err = r.Settle(ctx)
 			}
 		}
-		if cancel(); (err == nil) != (lacks == "") || err != nil && !strings.Contains(err.Error(), lacks) {
+		cancel()
+		if (err == nil) != (lacks == "") || (err != nil && !strings.Contains(err.Error(), lacks)) {
 			t.Errorf("the error is %v, and the user lacks %q", err, lacks)
 		}
 	}

@@ -37,7 +37,8 @@ func (f *fixture) read(r queue.Reader, n int) (all, last []inbox.QueueMessage) {
 		if len(last) == 0 || len(last) > n-len(all) {
 			f.Fatalf("Next returned %d messages, want 1 to %d", len(last), n-len(all))
 		}
-		if all = append(all, last...); len(all) == n {
+		all = append(all, last...)
+		if len(all) == n {
 			return all, last
 		}
 		f.settle(r)
@@ -80,7 +81,7 @@ func (f *fixture) same(got []inbox.QueueMessage, want []queue.Outgoing) {
 	}
 	for i, m := range got {
 		id := m.Header.Get(inbox.HeaderQueueID)
-		if id == "" || !f.OwnIDs && id != want[i].ID {
+		if id == "" || (!f.OwnIDs && id != want[i].ID) {
 			f.Errorf("id = %q, want that of %s", id, want[i].ID)
 		}
 		for name, value := range map[string]string{

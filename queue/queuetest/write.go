@@ -147,7 +147,7 @@ func tooLarge(f *fixture) {
 			m.Body = bytes.Repeat([]byte("x"), f.TooLarge)
 		}
 		writers.Go(func() {
-			if err := w.Write(f.ctx, &m); errors.Is(err, queue.ErrRefused) != (i == 50) || err != nil && i != 50 {
+			if err := w.Write(f.ctx, &m); errors.Is(err, queue.ErrRefused) != (i == 50) || (err != nil && i != 50) {
 				f.Errorf("Write %s, a body of %d bytes: %v", m.ID, len(m.Body), err)
 			}
 		})
@@ -252,7 +252,8 @@ func writerCut(f *fixture) {
 	f.writeAll(w, 2000, func() {
 		mu.Lock()
 		defer mu.Unlock()
-		if confirmed++; confirmed%500 == 0 {
+		confirmed++
+		if confirmed%500 == 0 {
 			f.link.cut()
 		}
 	})

@@ -45,7 +45,8 @@ func (s *session) markReturned(_ <-chan struct{}, properties []byte, _ uint64) e
 	err := errUnknownReturn // ends the connection, because no later confirm could be trusted
 	for _, a := range s.waiting {
 		if a.ids == ids {
-			a.returned, err = true, nil
+			a.returned = true
+			err = nil
 		}
 	}
 	return err

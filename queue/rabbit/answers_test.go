@@ -177,10 +177,12 @@ func TestReturnOfARetry(t *testing.T) {
 func TestAckDoesNotCoverAnEarlierNack(t *testing.T) {
 	t.Parallel()
 	s := rabbittest.Shared(t)
-	open, full := t.Name(), t.Name()+"-full"
+	open := t.Name()
+	full := t.Name() + "-full"
 	declare(t, s, open, nil)
 	declare(t, s, full, amqp.Table{"x-max-length": int32(0), "x-overflow": "reject-publish"})
-	answered, acks := make(chan struct{}, 3), 0
+	answered := make(chan struct{}, 3)
+	acks := 0
 	w := editedWriter(t, s, func(frame []byte) []byte {
 		switch {
 		case isMethod(frame, basicNack):
@@ -188,7 +190,8 @@ func TestAckDoesNotCoverAnEarlierNack(t *testing.T) {
 			frame[len(frame)-2] = 0 // only this message
 		case isMethod(frame, basicAck):
 			answered <- struct{}{}
-			if acks++; acks == 1 {
+			acks++
+			if acks == 1 {
 				return nil
 			}
 			frame[len(frame)-2] = 1 // all messages up to this one

@@ -28,9 +28,11 @@ func TestConfirmsOutOfOrder(t *testing.T) {
 	for k := range 64 {
 		writers.Go(func() {
 			for n := range 100 {
-				m, want := queue.Outgoing{ID: fmt.Sprint("msg_", k, "_", n), Type: name, Body: []byte("{}")}, error(nil)
+				m := queue.Outgoing{ID: fmt.Sprint("msg_", k, "_", n), Type: name, Body: []byte("{}")}
+				want := error(nil)
 				if (k+n)%2 == 0 {
-					m.Type, want = "nowhere", queue.ErrUnroutable
+					m.Type = "nowhere"
+					want = queue.ErrUnroutable
 				}
 				if err := w.Write(ctx, &m); !errors.Is(err, want) {
 					t.Errorf("Write of %s = %v, want %v", m.ID, err, want)

@@ -132,12 +132,14 @@ func (f *frames) Write(p []byte) (int, error) {
 			if !f.replaced {
 				out = append(out, rest[:n]...)
 			}
-			rest, f.unwritten = rest[n:], f.unwritten-n
+			rest = rest[n:]
+			f.unwritten = f.unwritten - n
 			continue
 		}
-		f.header, rest = append(f.header, rest[0]), rest[1:]
+		f.header = append(f.header, rest[0])
+		rest = rest[1:]
 		f.replaced = f.header[0] == frameContentHeader
-		if len(f.header) < frameHeaderSize || f.replaced && len(f.header) < frameHeaderSize+contentPrefixSize {
+		if len(f.header) < frameHeaderSize || (f.replaced && len(f.header) < frameHeaderSize+contentPrefixSize) {
 			continue
 		}
 		f.unwritten = frameHeaderSize + int(binary.BigEndian.Uint32(f.header[3:])) + 1 - len(f.header)

@@ -46,7 +46,7 @@ func outgoingProperties(m *queue.Outgoing, keepsID bool) properties {
 		attributes = append(attributes, queue.Attribute{Name: queue.OriginalPrefix + name, Value: p.text(property)})
 		p[property] = nil
 	}
-	if !keepsID || !isAMQP && p[propMessageID] == nil || len(p[propMessageID]) > maxShort {
+	if !keepsID || (!isAMQP && p[propMessageID] == nil) || len(p[propMessageID]) > maxShort {
 		moveToHeader(propMessageID, "message-id")
 		p[propMessageID] = []byte(m.ID)
 	}
@@ -145,7 +145,8 @@ func joinFields(fields []field) field {
 	var list []byte
 	var texts [][]byte
 	for _, f := range fields {
-		if list = f.appendTo(list); f.kind == 'S' {
+		list = f.appendTo(list)
+		if f.kind == 'S' {
 			texts = append(texts, f.value)
 		}
 	}

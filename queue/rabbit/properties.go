@@ -78,7 +78,8 @@ func (l layout) cut(data []byte) (value, rest []byte, ok bool) {
 	for _, b := range data[:l.prefix] {
 		size = size<<8 | uint64(b)
 	}
-	if data = data[l.prefix:]; uint64(len(data)) < size {
+	data = data[l.prefix:]
+	if uint64(len(data)) < size {
 		return nil, nil, false
 	}
 	return data[:size:size], data[size:], true
@@ -98,7 +99,8 @@ func parseProperties(data []byte) (p properties) {
 	if len(data) < 2 {
 		return p
 	}
-	flags, rest := binary.BigEndian.Uint16(data), data[2:]
+	flags := binary.BigEndian.Uint16(data)
+	rest := data[2:]
 	for i := range p {
 		if flags&(0x8000>>i) != 0 {
 			p[i], rest, _ = propertyLayout(i).cut(rest)
@@ -109,10 +111,12 @@ func parseProperties(data []byte) (p properties) {
 
 // encode is the inverse of parseProperties.
 func (p *properties) encode() []byte {
-	size, flags := 2, uint16(0)
+	size := 2
+	flags := uint16(0)
 	for i, value := range p {
 		if value != nil {
-			size, flags = size+propertyLayout(i).prefix+len(value), flags|0x8000>>i
+			size = size + propertyLayout(i).prefix + len(value)
+			flags = flags | 0x8000>>i
 		}
 	}
 	data := binary.BigEndian.AppendUint16(make([]byte, 0, size), flags)
@@ -160,9 +164,11 @@ func tableFields(table []byte) iter.Seq2[string, field] {
 			name, rest, _ := shortString.cut(table)
 			f, rest, ok := cutField(rest)
 			if !ok {
-				name, f = []byte(unreadable), field{'x', table}
+				name = []byte(unreadable)
+				f = field{'x', table}
 			}
-			if table = rest; !yield(string(name), f) {
+			table = rest
+			if !yield(string(name), f) {
 				return
 			}
 		}
@@ -177,7 +183,8 @@ func listFields(list []byte) iter.Seq[field] {
 			if !ok {
 				f = field{'x', list}
 			}
-			if list = rest; !yield(f) {
+			list = rest
+			if !yield(f) {
 				return
 			}
 		}

@@ -44,7 +44,8 @@ func newLink(cfg queue.Config) (*link, error) {
 	switch u.Scheme {
 	case "amqp":
 	case "amqps":
-		port, l.tls = "5671", &tls.Config{}
+		port = "5671"
+		l.tls = &tls.Config{}
 	default:
 		return nil, invalid("must begin with amqp:// or amqps://")
 	}

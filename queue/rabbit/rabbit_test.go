@@ -88,7 +88,8 @@ func take(t testing.TB, s *rabbittest.Server, name, last string) (messages []que
 			for name, value := range d.Headers {
 				m.Header.Set(name, fmt.Sprint(value))
 			}
-			if messages = append(messages, m); m.ID == last {
+			messages = append(messages, m)
+			if m.ID == last {
 				return nil
 			}
 		}
@@ -202,7 +203,7 @@ func check(t *testing.T, what string, err error, says string) {
 	if _, ok := errors.AsType[*inbox.InvalidError](err); err != nil && !ok {
 		t.Errorf("%s: %v is no InvalidError", what, err)
 	}
-	if (err == nil) != (says == "") || err != nil && !strings.Contains(err.Error(), says) {
+	if (err == nil) != (says == "") || (err != nil && !strings.Contains(err.Error(), says)) {
 		t.Errorf("%s: %v, want %q", what, err, says)
 	}
 }
@@ -369,7 +370,7 @@ func testTLS(t *testing.T, s *rabbittest.Server) {
 	} {
 		w := writer(t, address, tt.credentials)
 		err := w.Write(t.Context(), &queue.Outgoing{ID: "msg_1"})
-		if (err == nil) != (tt.says == "") || err != nil && !strings.Contains(err.Error(), tt.says) {
+		if (err == nil) != (tt.says == "") || (err != nil && !strings.Contains(err.Error(), tt.says)) {
 			t.Errorf("%s: Write = %v, want %q", tt.name, err, tt.says)
 		}
 	}

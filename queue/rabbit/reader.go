@@ -118,7 +118,8 @@ func (r *reader) Next(ctx context.Context, n int) ([]inbox.QueueMessage, error) 
 	for more := true; more && len(r.unsettled) < n; {
 		select {
 		case d, ok := <-r.consumer.ahead:
-			if more = ok; ok {
+			more = ok
+			if ok {
 				r.unsettled = append(r.unsettled, d)
 			}
 		default:
@@ -146,7 +147,8 @@ func (r *reader) Settle(ctx context.Context) error {
 		return r.explain(err)
 	}
 	c.release(r.unsettled[:r.handed])
-	r.unsettled, r.handed = slices.Delete(r.unsettled, 0, r.handed), 0
+	r.unsettled = slices.Delete(r.unsettled, 0, r.handed)
+	r.handed = 0
 	return nil
 }
 
@@ -236,7 +238,8 @@ type dialer[C interface{ close() }] struct {
 func (d *dialer[C]) get(ctx context.Context, address string, dial func(context.Context) (C, error)) (none C, _ error) {
 	if d.done == nil {
 		background, stop := context.WithCancel(context.WithoutCancel(ctx))
-		d.done, d.stop = make(chan struct{}), stop
+		d.done = make(chan struct{})
+		d.stop = stop
 		go func() {
 			defer close(d.done)
 			defer stop()
@@ -257,7 +260,8 @@ func (d *dialer[C]) close() {
 		return
 	}
 	d.stop()
-	if <-d.done; d.err == nil {
+	<-d.done
+	if d.err == nil {
 		d.conn.close()
 	}
 	d.done = nil
@@ -281,5 +285,8 @@ func (r *reader) drop() {
 	if r.consumer != nil {
 		r.consumer.close()
 	}
-	r.consumer, r.unsettled, r.handed, r.takeover = nil, nil, 0, takeover{}
+	r.consumer = nil
+	r.unsettled = nil
+	r.handed = 0
+	r.takeover = takeover{}
 }

@@ -52,7 +52,7 @@ func (r *reader) consume(ctx context.Context) error {
 }
 
 func (r *reader) takeOver(ctx context.Context) error {
-	if c := r.consumer; c != nil && (c.IsClosed() || c.channel != nil && !c.subscribed()) {
+	if c := r.consumer; c != nil && (c.IsClosed() || (c.channel != nil && !c.subscribed())) {
 		r.Logger.Warn().Str("queue", r.queue).Msg("the consumer was lost, and the server requeues its messages")
 		r.drop()
 	}

@@ -128,7 +128,8 @@ func (w *writer) attempt(m *queue.Outgoing) (*attempt, error) {
 		return nil, refused("its routing key has", len(a.key), maxShort)
 	}
 	p := outgoingProperties(m, w.keepsID)
-	a.properties, a.body = p.encode(), m.Body
+	a.properties = p.encode()
+	a.body = m.Body
 	a.ids = identify(a.properties)
 	return a, nil
 }

@@ -17,7 +17,8 @@ import (
 // Both make up to 16 concurrent calls with ten messages each.
 func BenchmarkAgainstTheSDK(b *testing.B) {
 	const calls, total = 16, 4800
-	s, body := sqstest.ElasticMQ(b), strings.Repeat("x", 1000)
+	s := sqstest.ElasticMQ(b)
+	body := strings.Repeat("x", 1000)
 	m := sqstest.Message{Body: body, Attributes: map[string]string{"inbox-headers": `{"Message-Id":"msg_1"}`}}
 	took := map[string]time.Duration{}
 	measure := func(name string, goroutines int, work func()) {
@@ -34,7 +35,8 @@ func BenchmarkAgainstTheSDK(b *testing.B) {
 		measure("sdk-writes/s", calls, func() { s.Put(b, name, slices.Repeat([]sqstest.Message{m}, total/calls)...) })
 		measure("sdk-reads/s", calls, func() { s.Drain(b, name) })
 
-		w, r := newWriter(b, s.Endpoint, name), newReader(b, s.Endpoint, name)
+		w := newWriter(b, s.Endpoint, name)
+		r := newReader(b, s.Endpoint, name)
 		measure("driver-writes/s", 10*calls, func() {
 			for range total / (10 * calls) {
 				must(b, w.Write(b.Context(), outgoing(body, "")))

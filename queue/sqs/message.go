@@ -64,7 +64,8 @@ func attributesOf(m *queue.Outgoing) map[string]types.MessageAttributeValue {
 		queue.Attribute{Name: inbox.HeaderQueueType, Value: m.Type},
 		queue.Attribute{Name: inbox.HeaderQueueKey, Value: m.Key},
 	) {
-		name, value := asText(h.Name), asText(string(h.Value))
+		name := asText(h.Name)
+		value := asText(string(h.Value))
 		if earlier, repeated := headers[name]; repeated {
 			value = earlier + ", " + value
 		}
@@ -88,7 +89,7 @@ func attributesOf(m *queue.Outgoing) map[string]types.MessageAttributeValue {
 // isText reports whether SQS takes the text. Its characters are those of XML.
 func isText(text string) bool {
 	return utf8.ValidString(text) && !strings.ContainsFunc(text, func(r rune) bool {
-		return r < ' ' && r != '\t' && r != '\n' && r != '\r' || r == 0xFFFE || r == 0xFFFF
+		return (r < ' ' && r != '\t' && r != '\n' && r != '\r') || r == 0xFFFE || r == 0xFFFF
 	})
 }
 
@@ -126,7 +127,8 @@ func decode(received *types.Message) (m inbox.QueueMessage, size int) {
 		size += len(name) + len(headers[name])
 	}
 	m = queue.NewMessage(original, []byte(aws.ToString(received.Body)))
-	id, group := aws.ToString(received.MessageId), received.Attributes["MessageGroupId"]
+	id := aws.ToString(received.MessageId)
+	group := received.Attributes["MessageGroupId"]
 	queue.SetHeader(m.Header, inbox.HeaderQueueID, cmp.Or(m.Header.Get(inbox.HeaderQueueID), id))
 	queue.SetHeader(m.Header, inbox.HeaderQueueKey, cmp.Or(m.Header.Get(inbox.HeaderQueueKey), group))
 	queue.SetHeader(m.Header, inbox.HeaderQueuePosition, id)

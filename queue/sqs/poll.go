@@ -49,7 +49,8 @@ func (p *polls) nextID() (id *string) {
 	if len(p.lost) == 0 {
 		return new(rand.Text())
 	}
-	id, p.lost = p.lost[0], p.lost[1:]
+	id = p.lost[0]
+	p.lost = p.lost[1:]
 	return id
 }
 
@@ -59,7 +60,7 @@ func (r *reader) startPolls() {
 	for _, m := range r.unsettled {
 		size += m.size
 	}
-	if size >= queue.BatchBytes || len(r.unsettled) > 0 && !backlog {
+	if size >= queue.BatchBytes || (len(r.unsettled) > 0 && !backlog) {
 		return
 	}
 	if backlog {
@@ -81,7 +82,8 @@ func (r *reader) poll(id *string, wait time.Duration) {
 	total := 0
 	for i := range received {
 		m, size := decode(&received[i])
-		r.unsettled, total = append(r.unsettled, &message{m, size, received[i].ReceiptHandle, time.Now()}), total+size
+		r.unsettled = append(r.unsettled, &message{m, size, received[i].ReceiptHandle, time.Now()})
+		total = total + size
 	}
 	if err != nil && !errors.Is(err, errInvalid) {
 		r.polls.lost = append(r.polls.lost, id)
@@ -109,7 +111,8 @@ func (r *reader) receive(id *string, wait time.Duration) ([]types.Message, error
 		WaitTimeSeconds: int32(wait.Seconds()), VisibilityTimeout: int32(hiddenFor.Seconds()),
 	}
 	if r.FIFO() { // the group of a standard queue is a tenant, and no ordering key
-		in.MessageSystemAttributeNames, in.ReceiveRequestAttemptId = []types.MessageSystemAttributeName{"MessageGroupId"}, id
+		in.MessageSystemAttributeNames = []types.MessageSystemAttributeName{"MessageGroupId"}
+		in.ReceiveRequestAttemptId = id
 	}
 	earliestEnd := time.After(wait / 2)
 	out, err := r.api.ReceiveMessage(ctx, in)

@@ -138,7 +138,9 @@ func (r *reader) take(n int) (batch []inbox.QueueMessage, err error) {
 	default:
 	}
 	if r.failure != nil && len(r.unsettled) == 0 {
-		err, r.failure, r.reached = r.failure, nil, false
+		err = r.failure
+		r.failure = nil
+		r.reached = false
 		return nil, err
 	}
 	if r.handed == 0 && r.failure == nil {
@@ -146,7 +148,8 @@ func (r *reader) take(n int) (batch []inbox.QueueMessage, err error) {
 	}
 	for size := 0; len(batch) < min(n, len(r.unsettled)) && size < queue.BatchBytes; {
 		next := r.unsettled[len(batch)]
-		batch, size = append(batch, next.QueueMessage), size+next.size
+		batch = append(batch, next.QueueMessage)
+		size = size + next.size
 	}
 	r.handed = len(batch)
 	return batch, nil
@@ -155,7 +158,8 @@ func (r *reader) take(n int) (batch []inbox.QueueMessage, err error) {
 func (r *reader) Settle(ctx context.Context) error {
 	r.mu.Lock()
 	r.undeleted = append(r.undeleted, r.unsettled[:r.handed]...)
-	r.unsettled, r.handed = slices.Delete(r.unsettled, 0, r.handed), 0
+	r.unsettled = slices.Delete(r.unsettled, 0, r.handed)
+	r.handed = 0
 	r.mu.Unlock()
 	return r.deleteSettled(ctx)
 }

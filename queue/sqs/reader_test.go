@@ -30,7 +30,9 @@ func next(t testing.TB, r queue.Reader) ([]inbox.QueueMessage, error) {
 // TestUnsettledStayHidden: while a commit hangs, nobody calls the reader. Close then gives the message back.
 func TestUnsettledStayHidden(t *testing.T) {
 	onEachServer(t, func(t *testing.T, s *sqstest.Server) {
-		front, name, extended := s.Front(t), s.NewQueue(t, "orders"), make(chan struct{}, 100)
+		front := s.Front(t)
+		name := s.NewQueue(t, "orders")
+		extended := make(chan struct{}, 100)
 		front.Set(func(_ http.ResponseWriter, c sqstest.Call) bool {
 			if c.Action == "ChangeMessageVisibilityBatch" {
 				extended <- struct{}{}
@@ -66,7 +68,8 @@ func TestUnsettledStayHidden(t *testing.T) {
 func TestMissingRightsOfAReader(t *testing.T) {
 	t.Parallel()
 	s := sqstest.ElasticMQ(t)
-	front, name := s.Front(t), s.NewQueue(t, "orders.fifo")
+	front := s.Front(t)
+	name := s.NewQueue(t, "orders.fifo")
 	s.Put(t, name, sqstest.Message{Body: "first", Group: "a"})
 	r := newReader(t, front.Endpoint, name)
 	for _, right := range []string{"GetQueueAttributes", "ChangeMessageVisibility", "ReceiveMessage"} {
@@ -98,7 +101,9 @@ func TestMissingRightsOfAReader(t *testing.T) {
 func TestPollOutlivesNext(t *testing.T) {
 	t.Parallel()
 	s := sqstest.ElasticMQ(t)
-	front, name, put := s.Front(t), s.NewQueue(t, "orders"), make(chan struct{})
+	front := s.Front(t)
+	name := s.NewQueue(t, "orders")
+	put := make(chan struct{})
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	front.Set(func(_ http.ResponseWriter, c sqstest.Call) bool {
@@ -130,7 +135,8 @@ func TestWarnsOfFewReceives(t *testing.T) {
 			r, err := sqs.Driver{}.Reader(cfg)
 			must(t, err)
 			_, err = next(t, r)
-			if r.Close(); err != nil || strings.Contains(log.String(), "maxReceiveCount") != warns {
+			r.Close()
+			if err != nil || strings.Contains(log.String(), "maxReceiveCount") != warns {
 				t.Errorf("with the limit %d, Next = %v, and the log is %q", limit, err, &log)
 			}
 		}
@@ -149,12 +155,15 @@ func TestEachGroupKeepsItsOrder(t *testing.T) {
 		put = append(put, sqstest.Message{Body: strconv.Itoa(n / groups), Group: strconv.Itoa(n % groups)})
 	}
 	s.Put(t, name, put...)
-	r, seen, count := newReader(t, s.Endpoint, name), map[string]bool{}, map[string]int{}
+	r := newReader(t, s.Endpoint, name)
+	seen := map[string]bool{}
+	count := map[string]int{}
 	for len(seen) < total {
 		batch, err := next(t, r)
 		must(t, err)
 		for _, m := range batch {
-			id, key := m.Header.Get(inbox.HeaderQueueID), m.Header.Get(inbox.HeaderQueueKey)
+			id := m.Header.Get(inbox.HeaderQueueID)
+			key := m.Header.Get(inbox.HeaderQueueKey)
 			if seen[id] {
 				continue
 			}

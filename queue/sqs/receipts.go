@@ -27,7 +27,8 @@ func (r *reader) hidden() []*message {
 // keepHidden extends the messages' time until the reader is closed. A message whose extension fails stays with the
 // reader. At worst another instance receives it too, and the inbox recognizes the duplicate.
 func (r *reader) keepHidden() {
-	tick, failing := time.Tick(extendEvery), false
+	tick := time.Tick(extendEvery)
+	failing := false
 	for {
 		select {
 		case <-r.closed:

@@ -61,7 +61,8 @@ func (w *writer) Write(ctx context.Context, m *queue.Outgoing) error {
 	unanswered := &failure{why: fmt.Errorf("%s doesn't answer: %w", w.Endpoint.Host, ctx.Err())}
 	w.change(func() {
 		if at := slices.Index(w.waiting, own); at >= 0 {
-			w.waiting, unanswered.kind = slices.Delete(w.waiting, at, at+1), queue.ErrNotSent
+			w.waiting = slices.Delete(w.waiting, at, at+1)
+			unanswered.kind = queue.ErrNotSent
 		}
 	})
 	return unanswered
@@ -72,7 +73,7 @@ func (w *writer) change(update func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	update()
-	for len(w.waiting) > 0 && w.calls < eagerCalls || len(w.waiting) >= callMessages && w.calls < maxCalls {
+	for (len(w.waiting) > 0 && w.calls < eagerCalls) || (len(w.waiting) >= callMessages && w.calls < maxCalls) {
 		w.calls++
 		go w.call(w.takeBatch())
 	}
@@ -87,7 +88,8 @@ func (w *writer) takeBatch() (batch []*write) {
 		if len(batch) == callMessages || size+next.size > callBytes || slices.ContainsFunc(batch, sameGroup) {
 			return false
 		}
-		batch, size = append(batch, next), size+next.size
+		batch = append(batch, next)
+		size = size + next.size
 		return true
 	})
 	return batch

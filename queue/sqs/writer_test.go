@@ -20,8 +20,10 @@ import (
 
 func TestHeadersFitTenAttributes(t *testing.T) {
 	onEachServer(t, func(t *testing.T, s *sqstest.Server) {
-		name, m := s.NewQueue(t, "orders"), outgoing("Köln 🚚\r\n", "order 7")
-		m.Type, m.Header = "order.paid", http.Header{"Empty": {""}, "Binary": {"\xff\x00"}, "Aws.twice": {"a", "b"}}
+		name := s.NewQueue(t, "orders")
+		m := outgoing("Köln 🚚\r\n", "order 7")
+		m.Type = "order.paid"
+		m.Header = http.Header{"Empty": {""}, "Binary": {"\xff\x00"}, "Aws.twice": {"a", "b"}}
 		for header := range strings.FieldsSeq(
 			"Webhook-Id Webhook-Timestamp Webhook-Signature Inbox-Replay Inbox-Source Inbox-Fence Traceparent Content-Type") {
 			m.Header.Set(header, "of "+header)
@@ -43,7 +45,8 @@ func TestGroupsAndReplays(t *testing.T) {
 		name := s.NewQueue(t, "orders.fifo", "ContentBasedDeduplication=true")
 		w := newWriter(t, s.Endpoint, name)
 		for _, key := range []string{"order-7", "order 7", "Köln", strings.Repeat("k", 129), ""} {
-			first, replay := outgoing("{}", key), outgoing("{}", key)
+			first := outgoing("{}", key)
+			replay := outgoing("{}", key)
 			for _, m := range []*queue.Outgoing{first, first, replay} {
 				must(t, w.Write(t.Context(), m))
 			}
@@ -78,7 +81,8 @@ func says(err error, text string) bool {
 func TestRefusals(t *testing.T) {
 	t.Parallel()
 	s := sqstest.ElasticMQ(t)
-	front, name := s.Front(t), s.NewQueue(t, "orders")
+	front := s.Front(t)
+	name := s.NewQueue(t, "orders")
 	w := newWriter(t, front.Endpoint, name)
 	for _, test := range []struct {
 		status     int
@@ -135,7 +139,8 @@ func TestWrongAccountNumber(t *testing.T) {
 // TestBatchFailsInPart: each write gets the result of its own entry, whichever others share its call.
 func TestBatchFailsInPart(t *testing.T) {
 	t.Parallel()
-	front, large := sqstest.ElasticMQ(t).Front(t), strings.Repeat("x", 2000)
+	front := sqstest.ElasticMQ(t).Front(t)
+	large := strings.Repeat("x", 2000)
 	shared := make(chan struct{})
 	markShared := sync.OnceFunc(func() { close(shared) })
 	front.Set(func(w http.ResponseWriter, c sqstest.Call) bool {
@@ -151,7 +156,8 @@ func TestBatchFailsInPart(t *testing.T) {
 			if groups[*e.MessageGroupId] {
 				t.Errorf("a call has two messages of the group %s", *e.MessageGroupId)
 			}
-			switch groups[*e.MessageGroupId] = true; *e.MessageBody {
+			groups[*e.MessageGroupId] = true
+			switch *e.MessageBody {
 			case "good":
 				confirmed = append(confirmed, map[string]any{"Id": e.Id})
 			case "omitted":

@@ -53,7 +53,8 @@ func check(differences []string, exceptions []exception) error {
 		allowed := false
 		for n, e := range exceptions {
 			if e.pattern.MatchString(difference) {
-				allowed, used[n] = true, true
+				allowed = true
+				used[n] = true
 			}
 		}
 		if !allowed {

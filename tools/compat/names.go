@@ -62,7 +62,8 @@ func addFields(names map[string]types.Object, prefix string, t types.Type, enclo
 	enclosing[fields] = true
 	defer delete(enclosing, fields)
 	for field := range fields.Fields() {
-		name, fieldType := prefix+"."+field.Name(), dereference(field.Type())
+		name := prefix + "." + field.Name()
+		fieldType := dereference(field.Type())
 		if field.Embedded() {
 			addFields(names, prefix, fieldType, enclosing)
 			if named, ok := fieldType.(*types.Named); ok && isInternal(named.Obj().Pkg()) {

@@ -122,7 +122,10 @@ var laneEndsAtOnce = []string{"--max-retry-count=0", "--when-parked=skip"}
 // lockLane lets a worker abandon one message, and locks that message's lane. All other keys keep flowing.
 func lockLane(ctx context.Context, s *scenario) func() {
 	s.handlers[0].behave(ifBad(hang))
-	s.send(ctx, 1, func(e *event) { e.Bad, e.Key = true, "locked" })
+	s.send(ctx, 1, func(e *event) {
+		e.Bad = true
+		e.Key = "locked"
+	})
 	abandoned := func(c judge.Call) bool { return c.Result == judge.Abandoned }
 	s.must(s.in.await(ctx, 60, func() error {
 		if !slices.ContainsFunc(s.handlers[0].observed().Calls, abandoned) {
@@ -135,7 +138,8 @@ func lockLane(ctx context.Context, s *scenario) func() {
 }
 
 func pauseAlerts(ctx context.Context, s *scenario) func() {
-	second, subject := newOncall(s.in.test), judge.Subject{Handler: s.name + "-pager"}
+	second := newOncall(s.in.test)
+	subject := judge.Subject{Handler: s.name + "-pager"}
 	s.in.mux.Handle("POST /"+subject.Handler, second)
 	s.subjects = append(s.subjects, subject)
 	s.must(s.in.createAlertHandler(ctx, subject.Handler))

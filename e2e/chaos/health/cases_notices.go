@@ -61,7 +61,8 @@ func hangOnOne(ctx context.Context, s *scenario) func() {
 	var states []string
 	for range 80 {
 		var shown struct{ Health struct{ State string } }
-		if s.in.wait(ctx, 1); s.in.call(ctx, http.MethodGet, "/handlers/"+s.handlers[0].name, nil, &shown) == nil {
+		s.in.wait(ctx, 1)
+		if s.in.call(ctx, http.MethodGet, "/handlers/"+s.handlers[0].name, nil, &shown) == nil {
 			states = slices.Compact(append(states, shown.Health.State))
 		}
 	}
@@ -134,7 +135,8 @@ func spooledOutage(ctx context.Context, s *scenario) func() {
 	s.restart(ctx, flag)
 	s.in.wait(ctx, 15) // for the copy of the sources
 	end := s.state(judge.Trouble{What: "the database is down", Severity: judge.Critical})
-	open, began := closeDatabase(ctx, s), time.Now()
+	open := closeDatabase(ctx, s)
+	began := time.Now()
 	s.send(ctx, 10, nil)
 	s.in.wait(ctx, 45)
 	s.restart(ctx, flag)

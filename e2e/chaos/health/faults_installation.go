@@ -42,7 +42,8 @@ func (s *scenario) exec(ctx context.Context, sql string) { s.forget(ctx, sql)() 
 // forget runs statements in a session that stays open until end is called.
 func (s *scenario) forget(ctx context.Context, sql string) (end func()) {
 	conn, err := s.in.connect(ctx, sql)
-	if s.must(err); err != nil {
+	s.must(err)
+	if err != nil {
 		return func() {}
 	}
 	return func() { _ = conn.Close(ctx) } // the session ends in any case

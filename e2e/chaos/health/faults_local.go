@@ -44,11 +44,17 @@ func useWrongField(ctx context.Context, s *scenario) func() {
 	// No request may be in flight during the change, or the sender wouldn't know which field counts.
 	use := func(field string) {
 		var before traffic
-		s.sender.change(func(b *behavior) { before, b.traffic = b.traffic, quiet })
+		s.sender.change(func(b *behavior) {
+			before = b.traffic
+			b.traffic = quiet
+		})
 		s.in.wait(ctx, 2)
 		s.inboxd(ctx, "sources", "change", s.name, "--settings", sourceSettings(field))
 		s.in.wait(ctx, 3)
-		s.sender.change(func(b *behavior) { b.traffic, b.idIsOrder = before, field == "order" })
+		s.sender.change(func(b *behavior) {
+			b.traffic = before
+			b.idIsOrder = field == "order"
+		})
 	}
 	use("order")
 	return func() { use("id") }
@@ -113,7 +119,8 @@ func failInTurns(failures, of int) fault {
 	return fault{name: name, inject: func(ctx context.Context, s *scenario) func() {
 		attempts := 0
 		return handlerFault(name, func(event) reaction {
-			if attempts++; attempts%of < failures {
+			attempts++
+			if attempts%of < failures {
 				return reject
 			}
 			return accept

@@ -87,7 +87,8 @@ type handler struct {
 }
 
 func newHandler(in *installation, name string, setup handlerSetup) *handler {
-	setup.timeout, setup.retries = cmp.Or(setup.timeout, 10*time.Second), cmp.Or(setup.retries, 36)
+	setup.timeout = cmp.Or(setup.timeout, 10*time.Second)
+	setup.retries = cmp.Or(setup.retries, 36)
 	h := &handler{handlerSetup: setup, in: in, name: name, react: always(accept)}
 	h.seen = judge.Handler{Name: name, Ordered: setup.ordered, Timeout: setup.timeout, PullEvery: setup.pullEvery}
 	in.mux.Handle("POST /"+name, h)
@@ -179,7 +180,8 @@ func (h *handler) work(ctx context.Context) {
 	defer claims.Wait()
 	for rest := 1; h.in.wait(ctx, rest); {
 		var away bool
-		if h.update(func() { away = h.away }); away {
+		h.update(func() { away = h.away })
+		if away {
 			rest = 1
 			continue
 		}
@@ -193,7 +195,8 @@ func (h *handler) work(ctx context.Context) {
 		for _, c := range pulled.Items {
 			claims.Go(func() { h.process(ctx, c) })
 		}
-		if rest = 1; h.pullEvery > 0 && len(pulled.Items) == 0 {
+		rest = 1
+		if h.pullEvery > 0 && len(pulled.Items) == 0 {
 			rest = 30
 		}
 	}

@@ -143,7 +143,9 @@ func (in *installation) serve(ctx context.Context, i *instance, key, path string
 	cmd := in.command(ctx, in.name, "serve", "--listen", i.public, "--admin-listen", i.api, "--drain-delay=0s",
 		"--connections", strconv.Itoa(connections), "--heartbeat-url", in.server.URL+"/heartbeat")
 	cmd.Args, cmd.Env = append(cmd.Args, i.flags...), append(cmd.Env, "INBOXD_SECRET_KEYS="+key)
-	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.Stdout = log
+	cmd.Stderr = log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
 		return err
 	}

@@ -63,7 +63,7 @@ func (o *oncall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.alarmed = o.alarmed || n.Incident == unstoredIncident && changes[n.Type] == judge.Opened
+	o.alarmed = o.alarmed || (n.Incident == unstoredIncident && changes[n.Type] == judge.Opened)
 	if o.seen[n.ID] || slices.Contains(events, n.Type) || n.Incident == unstoredIncident {
 		return
 	}
@@ -75,7 +75,8 @@ func (o *oncall) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		Subject: judge.Subject{Source: n.Source, Handler: n.Handler}, Text: n.Text,
 	}
 	if change == judge.Opened && a.Subject == (judge.Subject{}) {
-		a.FollowsAlarm, o.alarmed = o.alarmed, false
+		a.FollowsAlarm = o.alarmed
+		o.alarmed = false
 	}
 	if added := newFindings.FindStringSubmatch(n.Text); added != nil {
 		a.Findings = strings.Split(added[1], ", ")

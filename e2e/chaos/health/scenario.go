@@ -125,7 +125,8 @@ func (s *scenario) play(ctx context.Context) {
 	repair()
 	end()
 	s.sender.change(func(b *behavior) {
-		if b.noise = quiet; b.traffic == quiet {
+		b.noise = quiet
+		if b.traffic == quiet {
 			b.traffic = slow
 		}
 	})
@@ -314,7 +315,8 @@ func (s *scenario) compareList(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	inList, inAlerts := map[string]bool{}, map[string]bool{}
+	inList := map[string]bool{}
+	inAlerts := map[string]bool{}
 	for _, i := range list {
 		inList[i.ID] = i.ClosedAt != nil
 	}

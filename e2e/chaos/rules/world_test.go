@@ -48,12 +48,15 @@ type world struct {
 
 func play(p plan, r *rand.Rand) *world {
 	w := &world{plan: p, random: r}
-	flush, assessEvery, assess := r.IntN(5), pick(r, 5, 10), r.IntN(10)
+	flush := r.IntN(5)
+	assessEvery := pick(r, 5, 10)
+	assess := r.IntN(10)
 	for busy := onset + p.length; w.now < busy+200; w.now++ {
-		if w.now == onset || p.gap > 0 && w.now%p.gap == 0 && w.now < onset+p.length+100 {
+		if w.now == onset || (p.gap > 0 && w.now%p.gap == 0 && w.now < onset+p.length+100) {
 			w.receive()
 		}
-		if w.deliver(); len(w.open) > 0 {
+		w.deliver()
+		if len(w.open) > 0 {
 			busy = max(busy, w.now)
 		}
 		if (w.now+flush)%5 == 0 {
@@ -86,7 +89,8 @@ func (w *world) deliver() {
 			continue
 		}
 		if d.status == inbox.Waiting {
-			d.status, d.due = inbox.Pending, w.now
+			d.status = inbox.Pending
+			d.due = w.now
 		}
 		if d.due <= w.now && (!faulty || w.fault.react != nil) {
 			w.advance(d, faulty)
@@ -103,9 +107,11 @@ func (w *world) advance(d *delivery, faulty bool) {
 		return
 	}
 	if d.status != inbox.Processing {
-		d.status, d.claimed = inbox.Processing, w.now
+		d.status = inbox.Processing
+		d.claimed = w.now
 	}
-	if d.result = judge.Accepted; faulty {
+	d.result = judge.Accepted
+	if faulty {
 		w.attempts++
 		d.result = w.fault.react(w, d)
 	}
@@ -123,13 +129,16 @@ func (w *world) advance(d *delivery, faulty bool) {
 func (w *world) finish(d *delivery) {
 	letter := inbox.AttemptFailed
 	if d.result == judge.Accepted {
-		d.status, letter = inbox.Done, inbox.AttemptDone
+		d.status = inbox.Done
+		letter = inbox.AttemptDone
 	} else {
 		if d.result == judge.Rejected && d.failures > 0 {
 			letter = inbox.AttemptRefused
 		}
 		delay := w.handler.Backoff.Delay(d.failures).Seconds() * (1 + w.random.Float64()/10)
-		d.status, d.due, d.failures = inbox.Failed, w.now+int(delay), d.failures+1
+		d.status = inbox.Failed
+		d.due = w.now + int(delay)
+		d.failures = d.failures + 1
 	}
 	w.counted.Recent += letter
 	w.counted.Unanswered = d.result == judge.Unavailable || d.result == judge.Hung
@@ -138,7 +147,9 @@ func (w *world) finish(d *delivery) {
 func (w *world) flush() {
 	a := &w.flushed
 	for _, letter := range w.counted.Recent {
-		if a.At, a.Unanswered = clock(w.now), w.counted.Unanswered; string(letter) == inbox.AttemptDone {
+		a.At = clock(w.now)
+		a.Unanswered = w.counted.Unanswered
+		if string(letter) == inbox.AttemptDone {
 			a.DoneAt = a.At
 		} else {
 			a.FailedAt = a.At
@@ -157,7 +168,8 @@ func (w *world) measure() *health.HandlerFacts {
 		switch {
 		case d.status == inbox.Waiting:
 		case d.status != inbox.Processing:
-			if m.OldestWaiting = clock(d.received); d.due <= w.now {
+			m.OldestWaiting = clock(d.received)
+			if d.due <= w.now {
 				m.OldestDue = clock(d.due)
 			}
 		case d.result == judge.Extended:
@@ -175,7 +187,8 @@ func (w *world) measure() *health.HandlerFacts {
 			d = heads[d.id%keys]
 		}
 		if d.failures > 0 {
-			if m.Missed++; d.status != inbox.Done && d.received < w.now-30 {
+			m.Missed++
+			if d.status != inbox.Done && d.received < w.now-30 {
 				stuck[d.id] = true
 			}
 		} else if d.status == inbox.Done && m.Missed > 0 {
@@ -210,10 +223,12 @@ func (w *world) assess() {
 	if next.Severity == tally.Critical {
 		alert.Severity = judge.Critical
 	}
-	switch w.incident = &next; {
+	w.incident = &next
+	switch {
 	case before == nil:
 	case !next.ClosedAt.IsZero():
-		alert.Change, w.incident = judge.Closed, nil
+		alert.Change = judge.Closed
+		w.incident = nil
 	case next.Severity != before.Severity:
 		alert.Change = judge.Updated
 	default:

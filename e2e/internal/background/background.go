@@ -27,7 +27,8 @@ var housekeeping = []string{"counts", "health", "listeners", "orphans", "retenti
 //     all statements again, and more slowly.
 func New() *Tasks {
 	sparing := &Tasks{}
-	sparing.OnDemand, sparing.Delays = []string{"partitions"}, make(map[string]time.Duration)
+	sparing.OnDemand = []string{"partitions"}
+	sparing.Delays = make(map[string]time.Duration)
 	for _, name := range housekeeping {
 		sparing.Delays[name] = 10 * time.Second
 	}

@@ -119,7 +119,7 @@ func filesOf(t *testing.T, subject string) (files []string) {
 	matched := false
 	for _, entry := range entries {
 		name, isTest := strings.CutSuffix(entry.Name(), ".test.mjs")
-		if !isTest || *only != "" && name != *only {
+		if !isTest || (*only != "" && name != *only) {
 			continue
 		}
 		matched = true

@@ -125,7 +125,8 @@ func (b *Broker) Run(t *testing.T, system string) {
 	var process *exec.Cmd
 	b.Start = func(t testing.TB) {
 		process = exec.Command(os.Args[0], address.String(), dir)
-		process.Env, process.Stderr = append(os.Environ(), asBroker+"="+system), os.Stderr
+		process.Env = append(os.Environ(), asBroker+"="+system)
+		process.Stderr = os.Stderr
 		_, errIn := process.StdinPipe() // open as long as this process lives
 		out, errOut := process.StdoutPipe()
 		if errIn != nil || errOut != nil {

@@ -113,7 +113,7 @@ func WantTexts(t *testing.T, what, got string, texts ...string) {
 // Tells reports whether a timeline has an event of the kind whose detail contains the words.
 func Tells(s client.Timeline, kind, words string) bool {
 	for _, e := range s.Events {
-		if string(e.Kind) == kind && (words == "" || e.Detail != nil && strings.Contains(*e.Detail, words)) {
+		if string(e.Kind) == kind && (words == "" || (e.Detail != nil && strings.Contains(*e.Detail, words))) {
 			return true
 		}
 	}

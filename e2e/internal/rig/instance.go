@@ -127,8 +127,10 @@ func (w *World) Start(t *testing.T, change ...func(*gateway.Config)) *Instance {
 	cfg := DefaultConfig(w.URL)
 	cfg.Log = zerolog.New(zerolog.NewTestWriter(t)).Level(zerolog.ErrorLevel)
 	settings := &cfg.Settings
-	settings.Listen, settings.AdminListen = "127.0.0.1:0", "127.0.0.1:0"
-	settings.DrainDelay, settings.SecretKeys = 0, SecretKeys
+	settings.Listen = "127.0.0.1:0"
+	settings.AdminListen = "127.0.0.1:0"
+	settings.DrainDelay = 0
+	settings.SecretKeys = SecretKeys
 	settings.CommitTimeout = time.Minute // a test that posts a message once wants it taken, however busy the machine is
 	for _, f := range change {
 		f(&cfg)

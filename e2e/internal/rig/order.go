@@ -33,7 +33,8 @@ func PostOrders(t *testing.T, to func() string, keys []string, each int) {
 	for s := range senders {
 		wg.Go(func() {
 			for n := s; n < each*len(keys); n += senders {
-				id, body := fmt.Sprintf("%s/%d", keys[n%len(keys)], n), fmt.Appendf(nil, `{"order": %q}`, keys[n%len(keys)])
+				id := fmt.Sprintf("%s/%d", keys[n%len(keys)], n)
+				body := fmt.Appendf(nil, `{"order": %q}`, keys[n%len(keys)])
 				for t.Context().Err() == nil { // as a provider: until it is taken
 					if status, _, err := PostShop(t.Context(), sender, to(), id, body); err == nil && status == http.StatusOK {
 						break

@@ -48,6 +48,7 @@ func (s *PasswordServer) URL(t *testing.T, role, password, database string) stri
 	if err != nil {
 		t.Fatal(err)
 	}
-	at.User, at.Path = url.UserPassword(role, password), "/"+database
+	at.User = url.UserPassword(role, password)
+	at.Path = "/" + database
 	return at.String()
 }

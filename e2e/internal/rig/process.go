@@ -44,7 +44,9 @@ func (b *LockedBuffer) String() string {
 func (w *World) StartProcess(t testing.TB, public, admin string, args ...string) *Process {
 	t.Helper()
 	p := &Process{stderr: &LockedBuffer{}, Exited: make(chan struct{})}
-	p.Public, p.Admin, p.Token = "http://"+public, "http://"+admin, w.Token
+	p.Public = "http://" + public
+	p.Admin = "http://" + admin
+	p.Token = w.Token
 	p.Cmd = exec.Command(cmp.Or(w.Program, os.Args[0]), append([]string{
 		"serve", "--database-url", w.URL, "--listen", public,
 		"--admin-listen", admin,

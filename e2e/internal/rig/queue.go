@@ -63,6 +63,10 @@ func ReadQueue(t *testing.T, i *Instance, queue, password string) {
 // NATSWithToken starts a server and returns its URL. With an empty token it requires no authentication.
 func NATSWithToken(t *testing.T, token string) string {
 	t.Helper()
-	s := natstest.New(t, func(o *server.Options) { o.Username, o.Password, o.Authorization = "", "", token })
+	s := natstest.New(t, func(o *server.Options) {
+		o.Username = ""
+		o.Password = ""
+		o.Authorization = token
+	})
 	return "nats://" + s.Addr
 }

@@ -34,7 +34,10 @@ func (d Developer) Expect(t *testing.T, status int, line string, texts ...string
 	t.Helper()
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = d.Dir, d.Env, &stdout, &stderr
+	cmd.Dir = d.Dir
+	cmd.Env = d.Env
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 	_ = cmd.Run()
 	output := stdout.String() + stderr.String()
 	if got := cmd.ProcessState.ExitCode(); got != status {

@@ -35,7 +35,7 @@ type Command struct {
 func (cmd *Command) Validate(k *kong.Context) error {
 	files := 0
 	for _, step := range k.Path {
-		if step.Positional != nil || step.Flag != nil && step.Flag.Name == "file" {
+		if step.Positional != nil || (step.Flag != nil && step.Flag.Name == "file") {
 			files++
 		}
 	}

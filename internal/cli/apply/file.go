@@ -147,7 +147,8 @@ func (f *configuration) describe(e client.FieldError) string {
 	}
 	field := e.Field
 	if m := entryPath.FindStringSubmatch(field); m != nil {
-		parts, field = append(parts, strings.TrimSpace(m[2]+" "+f.nameAt(m[2], m[1]))), m[3]
+		parts = append(parts, strings.TrimSpace(m[2]+" "+f.nameAt(m[2], m[1])))
+		field = m[3]
 	}
 	if field != "" {
 		parts = append(parts, field)
@@ -198,7 +199,8 @@ func likelyField(path string) string {
 			return ""
 		}
 		types := fieldTypes(t)
-		if t = types[name]; t == nil {
+		t = types[name]
+		if t == nil {
 			return strings.TrimSpace(cli.DidYouMean(name, slices.Sorted(maps.Keys(types))))
 		}
 	}

@@ -60,7 +60,8 @@ func unquote(value any, t reflect.Type) any {
 // spellProviders gives each source's provider the letter case that the server knows. A user's own sheet may have
 // capitals in its name, so sheets lists the server's. It is called only for a name that isn't built in.
 func (f *configuration) spellProviders(sheets func() []string) {
-	known, asked := append(sheetNames(providers.Embedded), inbox.ProviderOutbox, inbox.ProviderQueue), false
+	known := append(sheetNames(providers.Embedded), inbox.ProviderOutbox, inbox.ProviderQueue)
+	asked := false
 	for i, entry := range f.request.Sources {
 		var (
 			fields map[string]json.RawMessage
@@ -74,7 +75,8 @@ func (f *configuration) spellProviders(sheets func() []string) {
 			if len(own) == 0 {
 				return // the name may be right as it is
 			}
-			known, asked = append(known, own...), true
+			known = append(known, own...)
+			asked = true
 		}
 		meant := slices.IndexFunc(known, func(k string) bool { return strings.EqualFold(k, name) })
 		if meant >= 0 && !slices.Contains(known, name) {

@@ -109,7 +109,8 @@ func (l *lineOutput) attempted(a *attempt) {
 	if waits && !l.unreachable {
 		l.status("unreachable", "Events wait until the local service is reachable: "+a.err.Error())
 	}
-	if l.unreachable = waits; waits || a.retry && a.number > 1 {
+	l.unreachable = waits
+	if waits || (a.retry && a.number > 1) {
 		return
 	}
 	if !l.json {

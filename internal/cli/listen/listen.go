@@ -158,7 +158,7 @@ func parseLocalURL(text string) (*url.URL, error) {
 		text = "http://" + barePort.ReplaceAllString(text, "localhost:$1")
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" {
 		return nil, errors.New("the local service must be a port or an http or https URL, such as " +
 			"http://localhost:3000/hooks")
 	}

@@ -51,7 +51,7 @@ func TestParseLocalURL(t *testing.T) {
 		"/hooks":              "",
 		"ftp://app.test":      "",
 	} {
-		if got, err := parseLocalURL(text); (err != nil) != (want == "") || err == nil && got.String() != want {
+		if got, err := parseLocalURL(text); (err != nil) != (want == "") || (err == nil && got.String() != want) {
 			t.Errorf("parseLocalURL(%q) = %v, %v, want %q", text, got, err, want)
 		}
 	}

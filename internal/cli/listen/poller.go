@@ -56,7 +56,8 @@ func (p *poller) start(ctx context.Context) (created client.CreatedListener, err
 		return created, err
 	}
 	p.api.Store(api)
-	if p.resumeAt = time.Now(); p.request.Since != nil {
+	p.resumeAt = time.Now()
+	if p.request.Since != nil {
 		p.resumeAt = *p.request.Since
 	}
 	created, err = p.register(ctx)
@@ -79,7 +80,9 @@ func (p *poller) register(ctx context.Context) (client.CreatedListener, error) {
 	if err != nil {
 		return created, err
 	}
-	if p.registered, p.request.Since = true, nil; p.cursor == "" {
+	p.registered = true
+	p.request.Since = nil
+	if p.cursor == "" {
 		p.cursor = created.Cursor
 	}
 	return created, nil
@@ -107,7 +110,9 @@ func (p *poller) run(ctx context.Context) error {
 			if p.lost {
 				p.output.connected(p.flags.API)
 			}
-			p.lost, delay, reported = false, 0, ""
+			p.lost = false
+			delay = 0
+			reported = ""
 			continue
 		}
 		p.lost = true
@@ -149,7 +154,8 @@ func (p *poller) poll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if p.cursor = page.Cursor; len(page.Items) > 0 {
+	p.cursor = page.Cursor
+	if len(page.Items) > 0 {
 		p.resumeAt = page.Items[len(page.Items)-1].ReceivedAt
 	}
 	p.queue.add(page.Items)
@@ -180,7 +186,9 @@ func (p *poller) prepareRetry(err error) bool {
 		p.registered = false
 	case cli.HasStatus(err, http.StatusUnprocessableEntity) && p.registered:
 		p.output.notice("The server's database was restored or replaced, so events may be missing or repeated.")
-		p.registered, p.cursor, p.request.Since = false, "", new(p.resumeAt)
+		p.registered = false
+		p.cursor = ""
+		p.request.Since = new(p.resumeAt)
 	case cli.HasStatus(err, http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden,
 		http.StatusUnprocessableEntity):
 		return false

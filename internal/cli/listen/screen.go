@@ -77,10 +77,12 @@ func (m *screenModel) Init() tea.Cmd { return nil }
 func (m *screenModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
-		m.width, m.height = msg.Width, msg.Height
+		m.width = msg.Width
+		m.height = msg.Height
 		m.refreshDetails()
 	case connectedMsg:
-		m.summary.API, m.down = string(msg), nil
+		m.summary.API = string(msg)
+		m.down = nil
 	case disconnectedMsg:
 		m.down = msg.reason
 	case noticeMsg:
@@ -98,29 +100,32 @@ func (m *screenModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 func (m *screenModel) record(a *attempt) {
 	i := slices.IndexFunc(m.rows, func(row *attempt) bool { return row.event == a.event && row.replay == a.replay })
 	if i >= 0 {
-		if m.rows[i] = a; i == m.selected {
+		m.rows[i] = a
+		if i == m.selected {
 			m.refreshDetails()
 		}
 		return
 	}
 	resent := len(m.rows) > 0 && m.rows[m.selected].event == a.event
-	if resent || m.details == nil && m.selected == len(m.rows)-1 {
+	if resent || (m.details == nil && m.selected == len(m.rows)-1) {
 		m.selected = len(m.rows)
 	}
-	if m.rows = append(m.rows, a); resent {
+	m.rows = append(m.rows, a)
+	if resent {
 		m.refreshDetails()
 	}
 	size := 0
 	for _, row := range m.rows {
 		size += len(row.event.Body) + len(row.responseBody)
 	}
-	for len(m.rows) > maxScreenRows || len(m.rows) > 1 && size > maxScreenBytes {
+	for len(m.rows) > maxScreenRows || (len(m.rows) > 1 && size > maxScreenBytes) {
 		oldest := 0
 		if m.selected == 0 { // keys must keep acting on the event that the user sees
 			oldest = 1
 		}
 		size -= len(m.rows[oldest].event.Body) + len(m.rows[oldest].responseBody)
-		m.rows, m.selected = slices.Delete(m.rows, oldest, oldest+1), max(m.selected-1, 0)
+		m.rows = slices.Delete(m.rows, oldest, oldest+1)
+		m.selected = max(m.selected-1, 0)
 	}
 }
 
@@ -143,7 +148,8 @@ func (m *screenModel) press(key string) tea.Cmd {
 	case m.details != nil && slices.Contains([]string{"esc", "q", "d", "enter"}, key):
 		m.details = nil
 	case key == "d", key == "enter":
-		m.details, m.scroll = m.rows[m.selected].details(m.width), 0
+		m.details = m.rows[m.selected].details(m.width)
+		m.scroll = 0
 	case key == "r":
 		m.queue.resend(m.rows[m.selected].event)
 	case key == "f":

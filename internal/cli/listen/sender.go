@@ -117,7 +117,7 @@ func (s *sender) run(ctx context.Context) error {
 			return nil
 		}
 		a, err := s.send(ctx, d)
-		if err != nil || ctx.Err() != nil && a.status == 0 {
+		if err != nil || (ctx.Err() != nil && a.status == 0) {
 			return err
 		}
 		s.schedule(d, a)
@@ -135,7 +135,8 @@ func (s *sender) schedule(d *delivery, a *attempt) {
 	if !a.connected {
 		return
 	}
-	if d.attempts++; d.attempts == 1 {
+	d.attempts++
+	if d.attempts == 1 {
 		d.failingSince = time.Now()
 	}
 	failing := time.Since(d.failingSince)
@@ -161,8 +162,12 @@ func (s *sender) send(ctx context.Context, d *delivery) (*attempt, error) {
 			return nil, errors.New("the server has signed the request for an invalid URL")
 		}
 		to := *s.url
-		to.Path, to.RawPath, to.RawQuery = target.Path, target.RawPath, target.RawQuery
-		a.url, headers, body = &to, signed.Headers, signed.Body
+		to.Path = target.Path
+		to.RawPath = target.RawPath
+		to.RawQuery = target.RawQuery
+		a.url = &to
+		headers = signed.Headers
+		body = signed.Body
 	}
 	a.body = body
 	for _, h := range headers {
@@ -203,14 +208,16 @@ func (s *sender) send(ctx context.Context, d *delivery) (*attempt, error) {
 	case err == nil:
 		defer response.Body.Close()
 		defer time.AfterFunc(localResponseTime, cancel).Stop()
-		a.status, a.responseHeader = response.StatusCode, response.Header
+		a.status = response.StatusCode
+		a.responseHeader = response.Header
 		a.responseBody, _ = io.ReadAll(io.LimitReader(response.Body, maxLocalResponse))
 		a.retry = slices.Contains(restartStatuses, a.status) && a.responseHeader.Get("Inbox-Result") == ""
 	case a.connected && errors.Is(err, context.DeadlineExceeded):
 		// The service may be paused in a debugger, and still process the request.
 		a.err = fmt.Errorf("no response within %s; see --timeout", s.timeout)
 	default:
-		a.err, a.retry = connectionFailure(err), true
+		a.err = connectionFailure(err)
+		a.retry = true
 	}
 	return a, nil
 }

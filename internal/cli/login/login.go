@@ -46,7 +46,8 @@ func (cmd *Command) Run(ctx context.Context, c *cli.IO) error {
 	if err != nil {
 		return cli.UsageError{Err: err}
 	}
-	store, p := profile.UserStore(), profile.Profile{Name: cmd.Name, URL: api.String()}
+	store := profile.UserStore()
+	p := profile.Profile{Name: cmd.Name, URL: api.String()}
 	if p.Name == "" {
 		p.Name = profileName(store, api)
 	}
@@ -55,9 +56,10 @@ func (cmd *Command) Run(ctx context.Context, c *cli.IO) error {
 	}
 	previous, _ := store.Load(p.Name)
 	if profile.SameURL(previous.URL, p.URL) {
-		p.CA, p.Headers = previous.CA, previous.Headers
+		p.CA = previous.CA
+		p.Headers = previous.Headers
 	}
-	kept := p.CA != "" && cmd.CAFile == "" || p.Headers != nil && cmd.Header == nil
+	kept := (p.CA != "" && cmd.CAFile == "") || (p.Headers != nil && cmd.Header == nil)
 	if err := cmp.Or(cmd.readCA(&p), cmd.readHeaders(&p)); err != nil {
 		return cli.UsageError{Err: err}
 	}
@@ -195,7 +197,7 @@ func parseAPIURL(text string) (*url.URL, error) {
 		text = "https://" + text
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" || u.User != nil {
 		// The text isn't quoted, because it may contain a password.
 		return nil, errors.New("URL must be an http or https URL without a user, such as https://inboxd.example.com")
 	}
@@ -207,7 +209,7 @@ func parseAPIURL(text string) (*url.URL, error) {
 
 func isLoopback(host string) bool {
 	address, err := netip.ParseAddr(host)
-	return strings.EqualFold(host, "localhost") || err == nil && address.IsLoopback()
+	return strings.EqualFold(host, "localhost") || (err == nil && address.IsLoopback())
 }
 
 var notInName = regexp.MustCompile(`[^a-z0-9.]+`)
@@ -226,7 +228,8 @@ func profileName(store profile.Store, api *url.URL) string {
 const maxTokenFile = 4096
 
 func (cmd *Command) readToken(ctx context.Context, c *cli.IO, api string) (string, error) {
-	text, err := []byte(cmd.Token), error(nil)
+	text := []byte(cmd.Token)
+	err := error(nil)
 	switch {
 	case cmd.TokenFile != "":
 		text, err = cli.ReadInput(cmd.TokenFile, maxTokenFile)
@@ -255,9 +258,11 @@ type LogoutCommand struct {
 
 // Run deletes the profile.
 func (cmd *LogoutCommand) Run(c *cli.IO) error {
-	store, name := profile.UserStore(), cmd.Name
+	store := profile.UserStore()
+	name := cmd.Name
 	if name == "" {
-		if name = store.Default(); name == "" {
+		name = store.Default()
+		if name == "" {
 			return cli.UsageError{Err: errors.New("there is no default profile; name a profile with --profile")}
 		}
 	}
@@ -282,7 +287,8 @@ func (cmd *profilesList) Run(c *cli.IO) error {
 		URL     string `json:"url"`
 		Default bool   `json:"default"`
 	}
-	store, found := profile.UserStore(), cli.List[row]{Items: []row{}}
+	store := profile.UserStore()
+	found := cli.List[row]{Items: []row{}}
 	for _, name := range store.Names() {
 		p, err := store.Load(name)
 		if err != nil {

@@ -33,7 +33,7 @@ var _ cli.DatabaseCommand = (*tokenStoreFlags)(nil)
 // --database-url counts, so that an unset variable doesn't lead to the installation of the default profile.
 func (f *tokenStoreFlags) UsesDatabase() bool {
 	_, typed := f.Typed["database-url"]
-	return typed || f.DatabaseURL != "" && !cli.NamesAPI(f.Typed)
+	return typed || (f.DatabaseURL != "" && !cli.NamesAPI(f.Typed))
 }
 
 // use opens the store for the duration of a call.
@@ -62,7 +62,9 @@ type apiTokens struct{ api *client.Client }
 func (s apiTokens) create(ctx context.Context, t *inbox.OperatorToken) (client.CreatedToken, error) {
 	in := client.NewToken{Name: t.Name, Pull: cli.TextOrNil(t.PullHandler()), ExpiresAt: timeOrNil(t.ExpiresAt)}
 	if in.Pull == nil {
-		in.Role, in.Sources, in.Handlers = client.Role(t.Role), t.Scope.Sources, t.Scope.Handlers
+		in.Role = client.Role(t.Role)
+		in.Sources = t.Scope.Sources
+		in.Handlers = t.Scope.Handlers
 	}
 	return client.Read[client.CreatedToken](s.api.CreateToken(ctx, in))
 }
@@ -81,7 +83,7 @@ type databaseTokens struct{ db *postgres.DB }
 func (s databaseTokens) create(ctx context.Context, t *inbox.OperatorToken) (created client.CreatedToken, err error) {
 	if name := t.PullHandler(); name != "" {
 		h, err := s.db.Handler(ctx, name)
-		if errors.Is(err, inbox.ErrNotFound) || err == nil && !h.Pull {
+		if errors.Is(err, inbox.ErrNotFound) || (err == nil && !h.Pull) {
 			err = fmt.Errorf("--pull: there is no pull handler named %q; `inboxd handlers list` shows them", name)
 		}
 		if err != nil {

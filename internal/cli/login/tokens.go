@@ -89,7 +89,8 @@ func (cmd *tokensList) Run(ctx context.Context, c *cli.IO) error {
 func tokenTable(w io.Writer, tokens []client.TokenView) {
 	fmt.Fprintln(w, "NAME\tROLE\tSOURCES\tHANDLERS\tCREATED\tSTATE")
 	for _, t := range tokens {
-		role, state := string(t.Role), "valid"
+		role := string(t.Role)
+		state := "valid"
 		if t.Pull != nil {
 			role = string(inbox.RolePull)
 		}

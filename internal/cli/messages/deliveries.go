@@ -39,7 +39,8 @@ func listDeliveries(
 	}
 	var searched *client.Searched
 	found, err := cli.Collect(c, pages, func(cursor *string, limit int) ([]client.Delivery, *string, error) {
-		params.Cursor, params.Limit = cursor, &limit
+		params.Cursor = cursor
+		params.Limit = &limit
 		page, err := client.Read[client.DeliveryList](api.ListDeliveries(ctx, &params))
 		searched = addSearched(searched, page.Searched)
 		return page.Items, page.Next, err
@@ -65,7 +66,9 @@ type deliveriesList struct {
 
 func (cmd *deliveriesList) Run(ctx context.Context, c *cli.IO) error {
 	params := filters.To[client.ListDeliveriesParams](cmd.Set)
-	params.Status, params.Job, params.Skipped = cmd.Status, cmd.Job, cmd.Skipped
+	params.Status = cmd.Status
+	params.Job = cmd.Job
+	params.Skipped = cmd.Skipped
 	return listDeliveries(ctx, c, &cmd.RemoteFlags, cmd.PageFlags, params)
 }
 
@@ -187,7 +190,8 @@ func (cmd *deliveriesRetry) Run(ctx context.Context, c *cli.IO) error {
 	message := cmd.ID
 	fmt.Fprintln(c.Err, "None of these deliveries is FAILED or parked, or waits for a delay.")
 	for _, d := range deliveries {
-		if message = d.Message; d.Status == client.DeliveryStatusWAITING {
+		message = d.Message
+		if d.Status == client.DeliveryStatusWAITING {
 			fmt.Fprintln(c.Err, "To see which earlier message it waits for: inboxd deliveries get", d.ID)
 		}
 	}
@@ -212,7 +216,7 @@ func retryEach(
 		action.ClaimSeq = d.ClaimSeq
 		now, err := client.Read[client.Delivery](api.RetryDelivery(ctx, d.ID, action))
 		if refusal, ok := errors.AsType[*client.Error](err); ok &&
-			(refusal.Status == http.StatusConflict || mayBeDelayed && refusal.Status == http.StatusUnprocessableEntity) {
+			(refusal.Status == http.StatusConflict || (mayBeDelayed && refusal.Status == http.StatusUnprocessableEntity)) {
 			continue // its scheduled retry has just started, or it waits for no delay
 		}
 		if err != nil {
@@ -240,7 +244,8 @@ func (cmd *deliveriesDiscard) Run(ctx context.Context, c *cli.IO) error {
 		return cli.UsageError{Err: errors.New("--waiting needs filter flags instead of an id, such as " +
 			"--handler and --messages")}
 	}
-	if cmd.also.Failed = new(true); cmd.Waiting {
+	cmd.also.Failed = new(true)
+	if cmd.Waiting {
 		cmd.also.Waiting = &cmd.Waiting
 	}
 	return cmd.act(ctx, c, client.NewJobActionDiscard, WaitFlags{}, (*client.Client).DiscardDelivery)
@@ -263,7 +268,8 @@ func attemptDetail(result string, duration *string, body string) cli.Untrusted {
 	if duration != nil {
 		result += " in " + *duration
 	}
-	if body = strings.Join(strings.Fields(cli.AnswerText(body)), " "); body != "" {
+	body = strings.Join(strings.Fields(cli.AnswerText(body)), " ")
+	if body != "" {
 		result += ": " + body
 	}
 	return cli.Untrusted(result)

@@ -58,7 +58,7 @@ func (cmd *messagesErase) Run(ctx context.Context, c *cli.IO, api *client.Client
 	if c.Keyboard == nil {
 		c.Keyboard = cli.Keyboard(c.Out, c.Err)
 	}
-	if cmd.DryRun || c.Keyboard != nil && !cmd.Yes && !cmd.JSON {
+	if cmd.DryRun || (c.Keyboard != nil && !cmd.Yes && !cmd.JSON) {
 		plan, err := cmd.plan(ctx, api)
 		if err == nil {
 			err = cmd.Show(c, plan, func(w io.Writer) { writeErasureReport(w, plan, "Would erase") })
@@ -132,7 +132,8 @@ func (cmd *messagesErase) plan(ctx context.Context, api *client.Client) (client.
 	}
 	all := client.ErasureReport{Messages: []client.ErasureItem{}, Quarantined: []string{}, Searched: &client.Searched{}}
 	request := client.NewErasure{Filter: cmd.filter(), DiscardUnfinished: &cmd.DiscardUnfinished, DryRun: new(true)}
-	seenMessages, seenRequests := make(map[string]bool), make(map[string]bool)
+	seenMessages := make(map[string]bool)
+	seenRequests := make(map[string]bool)
 	for {
 		page, err := client.Read[client.ErasureReport](api.CreateErasure(ctx, request))
 		if err != nil {
@@ -140,16 +141,19 @@ func (cmd *messagesErase) plan(ctx context.Context, api *client.Client) (client.
 		}
 		for _, m := range page.Messages {
 			if !seenMessages[m.ID] {
-				all.Messages, seenMessages[m.ID] = append(all.Messages, m), true
+				all.Messages = append(all.Messages, m)
+				seenMessages[m.ID] = true
 			}
 		}
 		for _, id := range page.Quarantined {
 			if !seenRequests[id] {
-				all.Quarantined, seenRequests[id] = append(all.Quarantined, id), true
+				all.Quarantined = append(all.Quarantined, id)
+				seenRequests[id] = true
 			}
 		}
 		addSearched(all.Searched, page.Searched)
-		if request.Cursor = page.Next; page.Next == nil {
+		request.Cursor = page.Next
+		if page.Next == nil {
 			return all, nil
 		}
 	}
@@ -167,7 +171,8 @@ func someNumbers(numbers []string) string {
 
 // writeErasureReport groups the erased messages by source and type, and the left ones by the reason.
 func writeErasureReport(w io.Writer, r client.ErasureReport, verb string) {
-	groups, left := make(map[string][]string), make(map[string][]string)
+	groups := make(map[string][]string)
+	left := make(map[string][]string)
 	erased, discarded := 0, 0
 	for _, m := range r.Messages {
 		if m.Left != nil {

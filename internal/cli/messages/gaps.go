@@ -65,7 +65,8 @@ func PrintCompleteness(ctx context.Context, w io.Writer, api *client.Client, sou
 		return
 	}
 	if g, err := client.Read[client.Gaps](api.GetGaps(ctx, source.Name)); err == nil {
-		if fmt.Fprintf(w, "\n%s\n", cli.OneLine(g.Summary)); g.State != client.GapsUnsupported {
+		fmt.Fprintf(w, "\n%s\n", cli.OneLine(g.Summary))
+		if g.State != client.GapsUnsupported {
 			fmt.Fprintf(w, "    inboxd gaps get %s\n", source.Name)
 		}
 	}
@@ -127,7 +128,8 @@ func printEventList(w io.Writer, g client.Gaps) {
 	fmt.Fprintf(w, "\nAPI key: %s\nLeast right: %s\n", cli.OneLine(g.List.Key), cli.OneLine(g.List.Right))
 	command := []string{"inboxd sources change", g.Source, "--api-key-file FILE"}
 	for _, f := range g.List.Config {
-		if fmt.Fprintf(w, "--api-config %s: %s\n", cli.Untrusted(f.Name), cli.OneLine(f.About)); f.Required {
+		fmt.Fprintf(w, "--api-config %s: %s\n", cli.Untrusted(f.Name), cli.OneLine(f.About))
+		if f.Required {
 			command = append(command, fmt.Sprintf("--api-config %s=VALUE", cli.Untrusted(f.Name)))
 		}
 	}

@@ -77,7 +77,8 @@ func addDelivery(o *client.JobOutcome, before client.Delivery, now client.Delive
 	problem := client.JobProblem{Handler: now.Delivery.Handler, Deliveries: 1, Example: before.ID}
 	for _, a := range now.Attempts {
 		if a.ReplayNo == before.ReplayNo && a.ClaimSeq > before.ClaimSeq && !a.Stale {
-			problem.Error, problem.ResponseBody = &a.Error, &a.ResponseBody
+			problem.Error = &a.Error
+			problem.ResponseBody = &a.ResponseBody
 		}
 	}
 	failed := problem.Error != nil
@@ -106,7 +107,9 @@ func addDelivery(o *client.JobOutcome, before client.Delivery, now client.Delive
 		o.Failed++ // its next attempt is in flight
 	case now.Hold != nil:
 		o.Held++
-		problem.Obstacle, problem.Error, problem.ResponseBody = now.Hold.Obstacle, now.Hold.Error, nil
+		problem.Obstacle = now.Hold.Obstacle
+		problem.Error = now.Hold.Error
+		problem.ResponseBody = nil
 	default:
 		// This includes a delivery that has just failed. The API reads a delivery before its attempts, so the two may
 		// disagree until the next poll.

@@ -171,7 +171,8 @@ func runJob(
 		if created, err = wait.followJob(ctx, c, created, JobReader(ctx, api, created.ID)); err != nil {
 			return err
 		}
-		created.FailedHandlers, created.Late = leftOut, late
+		created.FailedHandlers = leftOut
+		created.Late = late
 	}
 	if err := cmp.Or(showJob(c, f.PrintFlags, created), wait.jobStatus(created)); err != nil {
 		return err

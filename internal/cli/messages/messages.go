@@ -51,7 +51,9 @@ func (cmd *messagesList) Run(ctx context.Context, c *cli.IO, api *client.Client)
 	params := filters.To[client.ListMessagesParams](cmd.Common)
 	params.Status = cmd.Status
 	found, err := cli.Collect(c, cmd.PageFlags, func(cursor *string, limit int) ([]client.Message, *string, error) {
-		params.Cursor, params.Limit, params.Order = cursor, &limit, cmd.Order
+		params.Cursor = cursor
+		params.Limit = &limit
+		params.Order = cmd.Order
 		page, err := client.Read[client.MessageList](api.ListMessages(ctx, &params))
 		searched = addSearched(searched, page.Searched)
 		return page.Items, page.Next, err
@@ -78,7 +80,8 @@ func addSearched(all, page *client.Searched) *client.Searched {
 	if all == nil || page == nil {
 		return cmp.Or(all, page)
 	}
-	all.Messages, all.Failed = all.Messages+page.Messages, all.Failed+page.Failed
+	all.Messages = all.Messages + page.Messages
+	all.Failed = all.Failed + page.Failed
 	all.Failure = cmp.Or(all.Failure, page.Failure)
 	if page.Unsearched != nil {
 		all.Unsearched = new(*cmp.Or(all.Unsearched, new(0)) + *page.Unsearched)

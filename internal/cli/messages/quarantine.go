@@ -159,7 +159,8 @@ func (cmd *quarantineVerify) Run(ctx context.Context, c *cli.IO, api *client.Cli
 		if err != nil {
 			return err
 		}
-		verified.Items, body.Cursor = append(verified.Items, page.Items...), page.Next
+		verified.Items = append(verified.Items, page.Items...)
+		body.Cursor = page.Next
 	}
 	if err := cmd.Show(c, verified, func(w io.Writer) { verifiedTable(w, verified.Items, cmd.DryRun) }); err != nil {
 		return err

@@ -100,7 +100,7 @@ func (cmd *ReplayCommand) runFailedMessage(ctx context.Context, c *cli.IO) error
 	}
 	var replayed client.Replayed
 	for _, d := range deliveries {
-		hasStatus := d.Status == client.DeliveryStatusMANUALREQUIRED || hasFailed(d.Status) && !cmd.onlyParked()
+		hasStatus := d.Status == client.DeliveryStatusMANUALREQUIRED || (hasFailed(d.Status) && !cmd.onlyParked())
 		if hasStatus && (handlers == nil || slices.Contains(handlers, d.Handler)) {
 			replayed.Deliveries = append(replayed.Deliveries, d)
 		} else if hasFailed(d.Status) {

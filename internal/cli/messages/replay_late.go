@@ -18,7 +18,7 @@ import (
 // refuseLate refuses to send deliveries that were parked as late, unless the flags ask for them. The server checks this
 // only for the action replay.
 func (cmd *ReplayCommand) refuseLate(ctx context.Context, c *cli.IO) error {
-	namesClass := cmd.LastErrorClass != nil || cmd.ErrorClass != nil && *cmd.ErrorClass == inbox.ClassLate
+	namesClass := cmd.LastErrorClass != nil || (cmd.ErrorClass != nil && *cmd.ErrorClass == inbox.ClassLate)
 	if cmd.All || cmd.Handler != nil || namesClass {
 		return nil
 	}
@@ -78,13 +78,15 @@ func (cmd *ReplayCommand) forClass(class string) string {
 func firstHandler(
 	ctx context.Context, api *client.Client, params client.ListDeliveriesParams, class inbox.Class,
 ) (string, error) {
-	params.LastErrorClass, params.Limit = new(client.ListDeliveriesParamsLastErrorClass(class)), new(1)
+	params.LastErrorClass = new(client.ListDeliveriesParamsLastErrorClass(class))
+	params.Limit = new(1)
 	for {
 		page, err := client.Read[client.DeliveryList](api.ListDeliveries(ctx, &params))
 		if len(page.Items) > 0 {
 			return page.Items[0].Handler, nil
 		}
-		if params.Cursor = page.Next; err != nil || page.Next == nil {
+		params.Cursor = page.Next
+		if err != nil || page.Next == nil {
 			return "", err
 		}
 	}

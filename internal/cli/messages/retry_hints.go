@@ -55,7 +55,8 @@ func explainEmptySelection(c *cli.IO, job client.NewJob, plan client.JobPlan) {
 // succeeded, so it ignores errors. The same is true of hintHandlerBlocked.
 func HintFailed(ctx context.Context, c *cli.IO, api *client.Client, f client.JobFilter) {
 	params := filters.To[client.ListDeliveriesParams](f)
-	params.Status, params.Limit = new(client.DeliveryStatusFAILED), new(1)
+	params.Status = new(client.DeliveryStatusFAILED)
+	params.Limit = new(1)
 	found, err := client.Read[client.DeliveryList](api.ListDeliveries(ctx, &params))
 	if err == nil && len(found.Items) > 0 {
 		fmt.Fprintln(c.Err,
@@ -79,7 +80,9 @@ func hintLeftOut(c *cli.IO, job client.NewJob, handlers []string) {
 		return
 	}
 	f := job.Filter
-	f.DeliveredFrom, f.DeliveredTo, f.All = nil, nil, nil
+	f.DeliveredFrom = nil
+	f.DeliveredTo = nil
+	f.All = nil
 	if job.Handlers == nil || job.Handlers[0] == "*" {
 		fmt.Fprintln(c.Err, "    "+retryCommand+filterArguments(f))
 		return
@@ -96,7 +99,9 @@ const hintPages = 5
 // hintParked follows a list of what is FAILED. If parked deliveries match its other filters, it prints the status that
 // lists them.
 func hintParked(ctx context.Context, c *cli.IO, api *client.Client, params client.ListDeliveriesParams, status string) {
-	params.Status, params.Cursor, params.Limit = new(client.DeliveryStatusMANUALREQUIRED), nil, new(1)
+	params.Status = new(client.DeliveryStatusMANUALREQUIRED)
+	params.Cursor = nil
+	params.Limit = new(1)
 	for range hintPages {
 		page, err := client.Read[client.DeliveryList](api.ListDeliveries(ctx, &params))
 		if len(page.Items) > 0 {
@@ -104,7 +109,8 @@ func hintParked(ctx context.Context, c *cli.IO, api *client.Client, params clien
 				status)
 			return
 		}
-		if params.Cursor = page.Next; err != nil || page.Next == nil {
+		params.Cursor = page.Next
+		if err != nil || page.Next == nil {
 			return
 		}
 	}
@@ -135,7 +141,8 @@ func HintAcceptable(ctx context.Context, c *cli.IO, api *client.Client, source s
 				passing++
 			}
 		}
-		if request.Cursor = page.Next; err != nil || page.Next == nil {
+		request.Cursor = page.Next
+		if err != nil || page.Next == nil {
 			break
 		}
 	}
@@ -147,7 +154,8 @@ func HintAcceptable(ctx context.Context, c *cli.IO, api *client.Client, source s
 
 // shortLocalTime formats t in the local time zone. It omits the date if that is today.
 func shortLocalTime(t time.Time) string {
-	if t = t.Local(); t.Format(time.DateOnly) == time.Now().Format(time.DateOnly) {
+	t = t.Local()
+	if t.Format(time.DateOnly) == time.Now().Format(time.DateOnly) {
 		return t.Format("15:04")
 	}
 	return t.Format("2006-01-02 15:04")

@@ -86,7 +86,8 @@ func foldEvents(events []client.Event) (rows []foldedEvent) {
 			latest[cli.OrDash(e.Delivery)] = at
 		}
 		rows[at].Event = e
-		if rows[at].times++; e.Extra != nil {
+		rows[at].times++
+		if e.Extra != nil {
 			rows[at].extra++
 		}
 	}

@@ -24,7 +24,8 @@ func PrintTransformed(w io.Writer, items []client.TriedMessage) {
 		if m.Output == nil && m.TransformError == nil {
 			continue
 		}
-		if shown++; shown > shownTransforms {
+		shown++
+		if shown > shownTransforms {
 			fmt.Fprintln(w, "\nSee another message with --message, or all of them with --json.")
 			return
 		}

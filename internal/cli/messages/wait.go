@@ -38,14 +38,17 @@ func follow(
 	if terminal {
 		defer fmt.Fprint(c.Err, "\r\x1b[K")
 	}
-	last, changed, reported := "", time.Now(), time.Now()
+	last := ""
+	changed := time.Now()
+	reported := time.Now()
 	for {
 		progress, done, err := poll()
 		if err != nil || done {
 			return err
 		}
 		if progress != last {
-			last, changed = progress, time.Now()
+			last = progress
+			changed = time.Now()
 		} else if timeout > 0 && time.Since(changed) > timeout {
 			return fmt.Errorf("%s: %w", progress, errNoProgress)
 		}
@@ -83,8 +86,8 @@ func (f WaitFlags) followJob(
 			return "", false, errors.New("--wait needs a newer server: this one doesn't report a job's outcome")
 		}
 		// A replay stops at an open breaker until the handler recovers.
-		ended = ended || job.Action == client.JobActionReplay && slices.ContainsFunc(o.Problems,
-			func(p client.JobProblem) bool { return p.Obstacle == string(inbox.ObstacleBreaker) })
+		ended = ended || (job.Action == client.JobActionReplay && slices.ContainsFunc(o.Problems,
+			func(p client.JobProblem) bool { return p.Obstacle == string(inbox.ObstacleBreaker) }))
 		return progressLine(job), ended && o.Pending+o.Uncounted == 0, nil
 	})
 	if err != nil {
@@ -101,7 +104,7 @@ func JobReader(ctx context.Context, api *client.Client, id string) func() (clien
 // jobStatus returns the exit status of a command that has followed a job.
 func (f WaitFlags) jobStatus(job client.Job) error {
 	stopped := job.Status == client.JobFailed || job.Status == client.JobCancelled
-	if stopped || f.Wait && job.Outcome != nil && !allDelivered(job.Outcome) {
+	if stopped || (f.Wait && job.Outcome != nil && !allDelivered(job.Outcome)) {
 		return cli.ExitError(1)
 	}
 	return nil
@@ -151,11 +154,13 @@ func (f WaitFlags) awaitDeliveries(
 				return "", false, err
 			}
 			counted := outcome
-			if addDelivery(&counted, deliveries[next], detail); counted.Pending > 0 {
+			addDelivery(&counted, deliveries[next], detail)
+			if counted.Pending > 0 {
 				counted.Pending = int64(len(deliveries) - next)
 				return outcomeText(&counted), false, nil
 			}
-			outcome, now[next] = counted, detail.Delivery
+			outcome = counted
+			now[next] = detail.Delivery
 		}
 		return "", true, nil
 	})

@@ -99,7 +99,8 @@ func (cmd *ConnectCommand) Run(ctx context.Context, c *cli.IO) error {
 
 // waysOn returns the commands for what a user may have meant, if a name is taken.
 func (cmd *ConnectCommand) waysOn(ctx context.Context, api *client.Client, source string) string {
-	text, to := "Nothing was changed.", " --to "+shell.QuoteIfNeeded(cmd.AppURL)
+	text := "Nothing was changed."
+	to := " --to " + shell.QuoteIfNeeded(cmd.AppURL)
 	existing, err := client.Read[client.Source](api.GetSource(ctx, source))
 	if err != nil || existing.Provider != cmd.Provider {
 		return text + " Choose another --name."

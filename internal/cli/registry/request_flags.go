@@ -4,9 +4,11 @@ import "reflect"
 
 // withFlags copies each flag that is set into the field of body with the same name, and returns body.
 func withFlags[T any](body T, flags any) T {
-	to, from := reflect.ValueOf(&body).Elem(), reflect.ValueOf(flags).Elem()
+	to := reflect.ValueOf(&body).Elem()
+	from := reflect.ValueOf(flags).Elem()
 	for _, flag := range reflect.VisibleFields(from.Type()) {
-		field, value := to.FieldByName(flag.Name), from.FieldByIndex(flag.Index)
+		field := to.FieldByName(flag.Name)
+		value := from.FieldByIndex(flag.Index)
 		if !field.IsValid() || value.IsZero() {
 			continue
 		}

@@ -28,7 +28,7 @@ func (cmd *SendCommand) usesAPI() bool {
 	case cmd.Token == "" || typed("database-url", "to", "public-url"):
 		return false
 	}
-	return cli.NamesAPI(cmd.Typed) || cmd.Login != nil && cmd.Login.DevDatabase == cmd.DatabaseURL
+	return cli.NamesAPI(cmd.Typed) || (cmd.Login != nil && cmd.Login.DevDatabase == cmd.DatabaseURL)
 }
 
 // throughAPI returns a function that has the server sign and ingest one event.

@@ -23,7 +23,7 @@ func signingBacklogs(ctx context.Context, api *client.Client, source string) (na
 	handlers, _ := client.Read[client.HandlerList](api.ListHandlers(ctx))
 	unfinished := client.MessageStatusFilter("PENDING,PROCESSING,FAILED,WAITING,MANUAL_REQUIRED")
 	for _, h := range handlers.Items {
-		if h.AsProvider == nil || !slices.Contains(h.Sources, source) && !slices.Contains(h.Sources, "*") {
+		if h.AsProvider == nil || (!slices.Contains(h.Sources, source) && !slices.Contains(h.Sources, "*")) {
 			continue
 		}
 		params := &client.ListMessagesParams{Source: &source, Handler: &h.Name, Status: &unfinished, Limit: new(1)}

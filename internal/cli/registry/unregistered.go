@@ -38,7 +38,8 @@ func hintUnregistered(w io.Writer, paths []client.UnregisteredPath) {
 		if !p.Likely {
 			continue
 		}
-		if shown++; shown > maxHints {
+		shown++
+		if shown > maxHints {
 			fmt.Fprintln(w, "`inboxd sources unregistered` lists more such paths")
 			return
 		}

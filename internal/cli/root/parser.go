@@ -88,7 +88,8 @@ func cleaningMapper(read func(string) string) kong.MapperFunc {
 		if err := ctx.Scan.PopValueInto("text", &text); err != nil {
 			return err
 		}
-		if text = read(text); target.Kind() == reflect.Pointer {
+		text = read(text)
+		if target.Kind() == reflect.Pointer {
 			target.Set(reflect.ValueOf(&text))
 			return nil
 		}

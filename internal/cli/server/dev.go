@@ -101,7 +101,8 @@ func (cmd *DevCommand) Run(ctx context.Context, c *cli.IO) (err error) {
 	cfg := c.DefaultConfig(databaseURL)
 	settings := &cfg.Settings
 	settings.Listen, settings.AdminListen = addressOrFreePort(cmd.Listen), addressOrFreePort(cmd.AdminListen)
-	settings.LogLevel, settings.DrainDelay = cmd.LogLevel, 0
+	settings.LogLevel = cmd.LogLevel
+	settings.DrainDelay = 0
 	if settings.SecretKeys, err = cmd.secretKey(); err != nil {
 		return err
 	}
@@ -111,7 +112,8 @@ func (cmd *DevCommand) Run(ctx context.Context, c *cli.IO) (err error) {
 		return err
 	}
 	d.public = g.PublicURL()
-	d.admin, d.token = g.AdminURL(), token
+	d.admin = g.AdminURL()
+	d.token = token
 	if d.api, err = client.New(d.admin, token); err != nil {
 		return err
 	}

@@ -96,7 +96,8 @@ func (cmd *spoolStatus) Run(ctx context.Context, c *cli.IO) error {
 	}
 	r := spoolReport{Files: m.Files, Requests: m.Requests, Bytes: m.Bytes, OldestAt: m.OldestAt, Held: []heldFile{}}
 	copied, err := files.ReadSources(ctx)
-	if r.CopiedAt = copied.At.UTC(); err != nil {
+	r.CopiedAt = copied.At.UTC()
+	if err != nil {
 		r.CopyErr = err.Error()
 	}
 	if err := files.EachHeld(ctx, func(h *spool.Held) error {
@@ -120,7 +121,8 @@ var heldAdvice = map[spool.Reason]string{
 
 func (r *spoolReport) write(c *cli.IO) error {
 	table := tabwriter.NewWriter(c.Out, 0, 0, 2, ' ', 0)
-	waiting, copied := "nothing", r.CopiedAt.Format(time.RFC3339)
+	waiting := "nothing"
+	copied := r.CopiedAt.Format(time.RFC3339)
 	if r.Files > 0 {
 		waiting = fmt.Sprintf("%d requests in %d files, %s, since %s",
 			r.Requests, r.Files, humanize.IBytes(uint64(r.Bytes)), r.OldestAt.Format(time.RFC3339))
@@ -170,8 +172,8 @@ func (s *heldSelection) each(ctx context.Context, do func(spool.Files, *spool.He
 		return 0, err
 	}
 	err = files.EachHeld(ctx, func(h *spool.Held) error {
-		if len(s.Files) > 0 && !slices.Contains(s.Files, h.Name) || s.Source != "" && s.Source != sourceOfHeld(h) ||
-			s.Reason != "" && s.Reason != string(h.Reason) {
+		if (len(s.Files) > 0 && !slices.Contains(s.Files, h.Name)) || (s.Source != "" && s.Source != sourceOfHeld(h)) ||
+			(s.Reason != "" && s.Reason != string(h.Reason)) {
 			return nil
 		}
 		n++

@@ -78,7 +78,8 @@ func (s *start) prepare(ctx context.Context) error {
 				s.log.Warn().Msg("--apply waits for the key file")
 			}
 			s.openGate()
-			if mayWait = true; !awaitWritable(ctx, url) {
+			mayWait = true
+			if !awaitWritable(ctx, url) {
 				return nil
 			}
 		case !mayWait || isWritable(ctx, url):

@@ -54,7 +54,8 @@ func (cmd *Command) locate() (err error) {
 	if err != nil {
 		return fmt.Errorf("--env-file: %w", err)
 	}
-	if cmd.folder = filepath.Dir(cmd.EnvFile); cmd.EnvFile == packageFile {
+	cmd.folder = filepath.Dir(cmd.EnvFile)
+	if cmd.EnvFile == packageFile {
 		cmd.folder = packageFolder
 	}
 	cmd.file, err = cli.ReadEnvFile(cmd.EnvFile)
@@ -86,7 +87,7 @@ func (cmd *Command) collect(ctx context.Context, c *cli.IO, serve *kong.Node) er
 		_ = os.Unsetenv(name)
 		switch {
 		case value == "" || value == values[name]:
-		case !first || name == "INBOXD_SECRET_KEYS" && values[name] != "":
+		case !first || (name == "INBOXD_SECRET_KEYS" && values[name] != ""):
 			c.Warn(name + " is ignored. To change a setting, give setup its flag, or edit " + cmd.EnvFile)
 		case strings.HasSuffix(name, "FILE") || strings.HasSuffix(name, "_DIR"):
 			values[name], _ = filepath.Abs(value)
@@ -239,7 +240,7 @@ func (s *setup) save(context.Context) error {
 func (s *setup) keepCopy(folder owned.Folder, path string) error {
 	replaces := false
 	for name, value := range s.file.Values() {
-		replaces = replaces || value != "" && value != s.values[name]
+		replaces = replaces || (value != "" && value != s.values[name])
 	}
 	if !replaces {
 		return nil

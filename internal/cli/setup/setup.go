@@ -214,14 +214,16 @@ func (s *setup) apiURL() string {
 // signIn stores an admin's token in a new default profile, unless the profile of an earlier run is still valid.
 func (s *setup) signIn(ctx context.Context) error {
 	defer s.WarnOfLoginVariables()
-	store, api := profile.UserStore(), s.apiURL()
+	store := profile.UserStore()
+	api := s.apiURL()
 	for _, p := range cli.ProfilesAt(store, func(string) bool { return true }) {
 		if !strings.HasPrefix(p.Name, setupTokenPrefix) {
 			continue
 		}
 		if _, err := s.db.TokenByHash(ctx, sha256.Sum256([]byte(p.Token))); err == nil {
 			s.report("Token", "kept in "+store.Path(p.Name))
-			p.URL, p.EnvFile = api, s.EnvFile
+			p.URL = api
+			p.EnvFile = s.EnvFile
 			return store.Save(p)
 		}
 	}
@@ -247,7 +249,8 @@ func (s *setup) addAlerts(ctx context.Context) error {
 		if !slices.Equal(h.Sources, []string{inbox.OwnSource}) || !h.Credentials.Empty() || h.Transform != "" || h.Pull {
 			return fmt.Errorf("the handler %s has its own purpose or credentials; use `inboxd handlers change`", h.Name)
 		}
-		if h.URL, h.Format = s.AlertURL, cmp.Or(inbox.Format(s.AlertFormat), h.Format); h.Format != "" {
+		h.URL, h.Format = s.AlertURL, cmp.Or(inbox.Format(s.AlertFormat), h.Format)
+		if h.Format != "" {
 			_, err = alert.Parse(string(h.Format), h.URL)
 		}
 		return err

@@ -191,7 +191,8 @@ func (cmd *DoctorCommand) explain(err error) inbox.Finding {
 	_, failed := errors.AsType[*net.OpError](err)
 	switch {
 	case isWrongServer, !refused && !failed && !errors.Is(err, context.DeadlineExceeded): // an invalid URL, or a TLS error
-		f.Kind, f.Problem = "api_elsewhere", "inboxd's API can't be queried: "+reason+"."
+		f.Kind = "api_elsewhere"
+		f.Problem = "inboxd's API can't be queried: " + reason + "."
 		if isWrongServer {
 			f.Problem = fmt.Sprintf("%s responds with %s and isn't inboxd's API, so the token was not sent.",
 				wrongServer.URL, wrongServer.Status)
@@ -201,7 +202,8 @@ func (cmd *DoctorCommand) explain(err error) inbox.Finding {
 		f.Commands = []string{"export INBOXD_API=URL"}
 		return f
 	case !refused:
-		f.Kind, f.Problem = "api_away", "inboxd's API can't be reached: "+reason+"."
+		f.Kind = "api_away"
+		f.Problem = "inboxd's API can't be reached: " + reason + "."
 		f.Effect = "If no instance is running, providers get no response and nothing is delivered. If an instance " +
 			"runs at another address, set INBOXD_API to its URL."
 		f.Commands = []string{plainServe}
@@ -210,18 +212,21 @@ func (cmd *DoctorCommand) explain(err error) inbox.Finding {
 				"read its log before you start another."
 		}
 	case refusal.Status == http.StatusUnauthorized || refusal.Status == http.StatusForbidden:
-		f.Kind, f.Problem = tokenRefused, "inboxd's API refuses the token: "+reason+"."
+		f.Kind = tokenRefused
+		f.Problem = "inboxd's API refuses the token: " + reason + "."
 		if cmd.Token == "" {
 			f.Problem = "There is no token for inboxd's API."
 		}
 		f.Effect = "Commands that use the API will fail."
 		f.Commands = []string{"export INBOXD_TOKEN=$(inboxd tokens create NAME)"}
 	case refusal.Status == http.StatusNotFound:
-		f.Severity, f.Kind = inbox.SeverityWarning, "instance_old"
+		f.Severity = inbox.SeverityWarning
+		f.Kind = "instance_old"
 		f.Problem = "The instance runs an earlier release, which has no diagnostics."
 		f.Effect = "Upgrade the instance to the release of this command."
 	default:
-		f.Kind, f.Problem = "api_failing", "inboxd's API responds with an error: "+reason+"."
+		f.Kind = "api_failing"
+		f.Problem = "inboxd's API responds with an error: " + reason + "."
 		f.Effect = "Usually its database is unreachable, read-only or not migrated. An instance with a working spool " +
 			"then keeps the requests there. Otherwise providers must retry them."
 	}
@@ -241,7 +246,8 @@ func (cmd *DoctorCommand) checkDatabase(ctx context.Context) ([]inbox.Finding, e
 		return nil, err
 	}
 	unseen := func(string) (inbox.Secret, error) { return "unseen", nil }
-	secrets.Lookup, secrets.LookupCredential = unseen, unseen
+	secrets.Lookup = unseen
+	secrets.LookupCredential = unseen
 	db, err := postgres.Open(ctx, cmd.DatabaseURL, 1, postgres.WithSecrets(secrets))
 	if err != nil {
 		return nil, err

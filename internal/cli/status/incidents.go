@@ -33,7 +33,8 @@ func (cmd *incidentsList) Run(ctx context.Context, c *cli.IO, api *client.Client
 		params.State = new(client.IncidentStateClosed)
 	}
 	found, err := cli.Collect(c, cmd.PageFlags, func(cursor *string, limit int) ([]client.Incident, *string, error) {
-		params.Cursor, params.Limit = cursor, &limit
+		params.Cursor = cursor
+		params.Limit = &limit
 		page, err := client.Read[client.IncidentList](api.ListIncidents(ctx, params))
 		return page.Items, page.Next, err
 	})

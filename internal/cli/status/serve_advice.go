@@ -15,7 +15,7 @@ const plainServe = "inboxd serve"
 
 // settingsFile returns the settings file of the installation that doctor examines, or "" if it knows none.
 func (cmd *DoctorCommand) settingsFile(c *cli.IO) string {
-	if path := c.SetupFile(); c.Login != nil && c.Login.EnvFile != "" || servesAPI(path, cmd.API) {
+	if path := c.SetupFile(); (c.Login != nil && c.Login.EnvFile != "") || servesAPI(path, cmd.API) {
 		return cmp.Or(c.Settings.Path, path)
 	}
 	return c.Settings.Path

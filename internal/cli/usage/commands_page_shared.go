@@ -58,7 +58,8 @@ func findSharedFlags(program *kong.Node) ([]sharedFlags, error) {
 		for _, line := range topic.commands {
 			node := program
 			for word := range strings.FieldsSeq(line) {
-				if node = cli.FindChild(node, word); node == nil {
+				node = cli.FindChild(node, word)
+				if node == nil {
 					return nil, fmt.Errorf("the shared flags %q name the unknown command %q", topic.title, line)
 				}
 			}

@@ -153,7 +153,8 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 			flags = false
 		case flags && strings.HasPrefix(word, "-"):
 			name, value, valued := strings.Cut(word, "=")
-			if pending = cli.FindFlag(node, name); pending != nil && (valued || pending.IsBool()) {
+			pending = cli.FindFlag(node, name)
+			if pending != nil && (valued || pending.IsBool()) {
 				given[pending.Name], pending = value, nil
 			}
 		default:
@@ -171,7 +172,8 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 		return startingWith(last, listPrefix(pending, last), values(pending.Value))
 	}
 	if name, value, valued := strings.Cut(last, "="); valued && flags {
-		if pending = cli.FindFlag(node, name); pending != nil {
+		pending = cli.FindFlag(node, name)
+		if pending != nil {
 			return startingWith(last, name+"="+listPrefix(pending, value), values(pending.Value))
 		}
 	}
@@ -231,7 +233,8 @@ func listPrefix(flag *kong.Flag, value string) string {
 
 func startingWith(prefix, before string, words []completion) (found []completion) {
 	for _, word := range words {
-		if word.text = before + word.text; strings.HasPrefix(word.text, prefix) {
+		word.text = before + word.text
+		if strings.HasPrefix(word.text, prefix) {
 			found = append(found, word)
 		}
 	}

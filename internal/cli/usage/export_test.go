@@ -26,6 +26,7 @@ var (
 // ForgetRepeats lets a parser read a flag as if for the first time.
 func ForgetRepeats(flag *kong.Flag) {
 	if w, ok := flag.Mapper.(*repeatWatcher); ok {
-		w.last, w.differs = nil, false
+		w.last = nil
+		w.differs = false
 	}
 }

@@ -386,7 +386,7 @@ func missing(node *kong.Node) string {
 	}
 	for _, group := range flagGroups(node) {
 		for _, flag := range group.flags {
-			if flag.Set || !flag.Required && !cli.LacksToken(node, flag) {
+			if flag.Set || (!flag.Required && !cli.LacksToken(node, flag)) {
 				continue
 			}
 			name := flagName(flag)

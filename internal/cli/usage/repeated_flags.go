@@ -41,7 +41,7 @@ func (w *repeatWatcher) Decode(ctx *kong.DecodeContext, target reflect.Value) er
 	if !cli.TakesTime(ctx.Value.Flag) { // 2h is another time whenever it is decoded
 		value = reflect.Indirect(target).Interface()
 	}
-	w.differs = w.differs || w.last != nil && !reflect.DeepEqual(w.last, value)
+	w.differs = w.differs || (w.last != nil && !reflect.DeepEqual(w.last, value))
 	w.last = value
 	return nil
 }

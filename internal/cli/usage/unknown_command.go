@@ -72,7 +72,7 @@ func writeUnknownCommand(w io.Writer, root, node *kong.Node, word string) {
 	}
 	hint := cli.DidYouMean(word, names)
 	_, known := otherCommands[word]
-	if similar := similarCommands(root, node, word); len(similar) > 0 && (hint == "" || known && node == root) {
+	if similar := similarCommands(root, node, word); len(similar) > 0 && (hint == "" || (known && node == root)) {
 		var rows []helpRow
 		for _, command := range similar {
 			rows = append(rows, helpRow{cli.CommandLineOf(command), command.Help})

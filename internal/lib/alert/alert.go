@@ -54,7 +54,7 @@ func Parse(format, text string) (*Webhook, error) {
 		return nil, ErrFormat
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" {
+	if err != nil || (u.Scheme != "https" && u.Scheme != "http") || u.Hostname() == "" {
 		return nil, fmt.Errorf("must be an http or https URL for the format %s", format)
 	}
 	// Unknown hosts are allowed, because proxies and compatible services exist.

@@ -78,7 +78,8 @@ func TestMattermostShowsTheCause(t *testing.T) {
 	t.Parallel()
 	fake := alerttest.New(t, "slack")
 	send(t, "slack", fake, console, Notice{Type: "handler.failing", Handler: "books", Text: alerttest.Hostile})
-	shown, want := fake.Shown()[0].Mattermost, []string{console + "/handlers/books"}
+	shown := fake.Shown()[0].Mattermost
+	want := []string{console + "/handlers/books"}
 	if !strings.Contains(shown.Text, "Handler books is failing") || !strings.Contains(shown.Text, "**bold** _italic_") ||
 		!slices.Equal(shown.Links, want) || shown.Mentions != nil || shown.Markup != nil {
 		t.Errorf("Mattermost shows %+v, want the title, the literal text and only the links %q", shown, want)
@@ -239,7 +240,8 @@ func TestJudge(t *testing.T) {
 		{"a wrong key", "pagerduty", 400, nil, "Invalid routing key", Answer{Status: 400, Permanent: true}},
 	} {
 		got := services[c.format].Judge(c.status, c.header, []byte(c.body), now)
-		if got.Advice = ""; got != c.want {
+		got.Advice = ""
+		if got != c.want {
 			t.Errorf("%s, %s: Judge = %+v, want %+v", c.format, c.name, got, c.want)
 		}
 	}

@@ -43,9 +43,11 @@ func (s *Service) Judge(status int, header http.Header, body []byte, now time.Ti
 		}
 		a.Advice = s.Name + " limits the rate, so notices wait for " + a.Wait.Round(time.Millisecond).String()
 	case http.StatusBadRequest, http.StatusRequestEntityTooLarge:
-		a.Permanent, a.Advice = true, s.Name+" refused the notice. Check the handler's format and its URL or key"
+		a.Permanent = true
+		a.Advice = s.Name + " refused the notice. Check the handler's format and its URL or key"
 	case http.StatusNotFound, http.StatusGone: // Discord blocks the address of a client that keeps trying
-		a.Permanent, a.Advice = true, s.Name+" no longer has this webhook or its channel. "+replaceURL
+		a.Permanent = true
+		a.Advice = s.Name + " no longer has this webhook or its channel. " + replaceURL
 	case http.StatusUnauthorized, http.StatusForbidden:
 		a.Advice = s.Name + " doesn't allow this webhook to post. " + replaceURL
 	}

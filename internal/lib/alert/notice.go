@@ -121,7 +121,8 @@ func (n *Notice) incidentKind() kind {
 	case n.Source != "":
 		k.title += "source NAME"
 	default:
-		k.title, k.page = k.title+"the installation", "/incidents"
+		k.title = k.title + "the installation"
+		k.page = "/incidents"
 	}
 	return k
 }

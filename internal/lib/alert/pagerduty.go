@@ -36,7 +36,7 @@ func PagerDutyURL(origin, key string) string { return origin + pagerDutyPath + "
 func preparePagerDuty(w *Webhook) error {
 	query := w.URL.Query()
 	w.routingKey = query.Get("routing_key")
-	if !IsRoutingKey(w.routingKey) || w.owns(w.URL.Hostname()) && w.URL.Path != pagerDutyPath {
+	if !IsRoutingKey(w.routingKey) || (w.owns(w.URL.Hostname()) && w.URL.Path != pagerDutyPath) {
 		return errors.New("must be " + PagerDutyURL(PagerDutyOrigin, "KEY") +
 			", where KEY is the integration key of 32 letters and digits")
 	}
@@ -108,7 +108,8 @@ func (w *Webhook) reconcile(d *Delivery, i incident) error {
 		if err != nil {
 			return err
 		}
-		if latest = cmp.Or(latest, &d.Notice); sent != nil && sent.ID == latest.ID {
+		latest = cmp.Or(latest, &d.Notice)
+		if sent != nil && sent.ID == latest.ID {
 			return nil
 		}
 		for _, event := range w.events(d, i, subject, latest) {

@@ -24,7 +24,8 @@ func succeed(t *testing.T, errs ...error) {
 // folderOfService returns a folder of another user if the test runs as root, and otherwise one of the test's user.
 func folderOfService(t *testing.T) (dir string, user int) {
 	t.Helper()
-	if dir, user = t.TempDir(), os.Geteuid(); user == 0 {
+	dir, user = t.TempDir(), os.Geteuid()
+	if user == 0 {
 		user = serviceUser
 	}
 	succeed(t, os.Chown(dir, user, -1))
@@ -55,7 +56,9 @@ func TestFolderLinks(t *testing.T) {
 	t.Parallel()
 	dir, user := folderOfService(t)
 	own, _ := folderOfService(t)
-	foreign, store, me := t.TempDir(), blob.Folder(dir), os.Geteuid()
+	foreign := t.TempDir()
+	store := blob.Folder(dir)
+	me := os.Geteuid()
 	for _, c := range []struct {
 		link, target, name string
 		owner              int
@@ -73,7 +76,8 @@ func TestFolderLinks(t *testing.T) {
 		if _, err := store.Get(t.Context(), c.name, 100); (err == nil) != c.followed {
 			t.Errorf("Get(%s) = %v", c.name, err)
 		}
-		errPut, errDelete := store.Put(t.Context(), c.name, nil), store.Delete(t.Context(), c.name)
+		errPut := store.Put(t.Context(), c.name, nil)
+		errDelete := store.Delete(t.Context(), c.name)
 		if c.followed {
 			succeed(t, errPut, errDelete)
 		} else if left, _ := os.ReadFile(foreign + "/a"); string(left) != "before" {

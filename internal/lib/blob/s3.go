@@ -31,7 +31,7 @@ func newS3(u *url.URL) (Store, error) {
 	if text := query.Get("endpoint"); text != "" {
 		var err error
 		if endpoint, err = url.Parse(text); err != nil || endpoint.Host == "" ||
-			endpoint.Scheme != "https" && endpoint.Scheme != "http" {
+			(endpoint.Scheme != "https" && endpoint.Scheme != "http") {
 			return nil, errors.New("endpoint must be a URL such as https://storage.example:9000")
 		}
 	}

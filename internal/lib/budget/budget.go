@@ -82,7 +82,8 @@ func (s *Share) Take(sizes []int) (n int) {
 	}
 	s.budget.mu.Lock()
 	defer s.budget.mu.Unlock()
-	room, total := s.room(), 0
+	room := s.room()
+	total := 0
 	for ; room > 0 && n < len(sizes) && (n == 0 || total+sizes[n] <= room); n++ {
 		total += sizes[n]
 	}
@@ -140,9 +141,11 @@ func (s *Share) resize(size int) {
 	if s.closed || added == 0 {
 		return
 	}
-	s.size, b.free = size, b.free-added
+	s.size = size
+	b.free = b.free - added
 	for _, owner := range s.owners {
-		if b.used[owner] += added; b.used[owner] == 0 {
+		b.used[owner] += added
+		if b.used[owner] == 0 {
 			delete(b.used, owner)
 		}
 	}

@@ -12,7 +12,8 @@ import (
 
 func TestOwnersLeaveRoom(t *testing.T) {
 	t.Parallel()
-	b, items := budget.New(64), slices.Repeat([]int{1}, 100)
+	b := budget.New(64)
+	items := slices.Repeat([]int{1}, 100)
 	for _, test := range []struct {
 		owners []string
 		want   int
@@ -33,7 +34,8 @@ func TestOwnersLeaveRoom(t *testing.T) {
 func TestLargeItem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := budget.New(64)
-		large, small := b.Open("large"), b.Open("small")
+		large := b.Open("large")
+		small := b.Open("small")
 		if got := large.Take([]int{100, 1}); got != 1 {
 			t.Errorf("Take = %d, want only the item that exceeds the budget", got)
 		}

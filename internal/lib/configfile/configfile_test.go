@@ -115,14 +115,15 @@ func TestReadWarnsOfAmbiguousText(t *testing.T) {
 	} {
 		d, err := configfile.Read("-", strings.NewReader(text))
 		got := strings.Join(d.Warnings, "\n")
-		if err != nil || !strings.HasPrefix(got, want) || want == "" && got != "" || strings.Contains(got, "hunter2") {
+		if err != nil || !strings.HasPrefix(got, want) || (want == "" && got != "") || strings.Contains(got, "hunter2") {
 			t.Errorf("Read(%q) warns %q, %v, want %q… without a value", text, got, err, want)
 		}
 	}
 }
 
 func TestReadLimitsWhatAliasesExpandTo(t *testing.T) {
-	long, aliases := strings.Repeat("x", 100_000), strings.Repeat("*a,", 2000)
+	long := strings.Repeat("x", 100_000)
+	aliases := strings.Repeat("*a,", 2000)
 	var fields strings.Builder
 	for n := range 5000 {
 		fmt.Fprintf(&fields, "f%d: 1,", n)
@@ -135,7 +136,7 @@ func TestReadLimitsWhatAliasesExpandTo(t *testing.T) {
 		"mistake": "x-a: &a [" + strings.Repeat("~,", 400) + "]\nitems: [" + aliases + "]",
 	} {
 		_, err := configfile.Read("-", strings.NewReader(text))
-		if err == nil || len(err.Error()) > 20_000 || name != "mistake" && !strings.Contains(err.Error(), "aliases expand") {
+		if err == nil || len(err.Error()) > 20_000 || (name != "mistake" && !strings.Contains(err.Error(), "aliases expand")) {
 			t.Errorf("%s: Read = %.200v, want a short error about aliases", name, err)
 		}
 	}

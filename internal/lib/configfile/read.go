@@ -231,7 +231,8 @@ func (r *reader) addRoot(root *yaml.Node) {
 		list, isList := earlier.([]any)
 		if value := resolve(m.value); value.Kind == yaml.SequenceNode && !isTagged(value) && (isList || !repeated) {
 			if !repeated {
-				list, r.positions[name] = []any{}, Position{r.file, m.key.Line}
+				list = []any{}
+				r.positions[name] = Position{r.file, m.key.Line}
 			}
 			for _, item := range value.Content {
 				if r.values > maxValues {
@@ -274,7 +275,8 @@ func (r *reader) tooLarge(line, depth, size int) bool {
 	if r.values > maxValues {
 		return true
 	}
-	r.values, r.added = r.values+1, r.added+size
+	r.values = r.values + 1
+	r.added = r.added + size
 	switch {
 	case r.added > maxAdded:
 		r.fail(line, "aliases expand to more than %d MiB", maxAdded>>20)
@@ -289,7 +291,7 @@ func (r *reader) tooLarge(line, depth, size int) bool {
 
 // isTagged also sees the tag "!", for which the parser sets no style.
 func isTagged(n *yaml.Node) bool {
-	return n.Tag == "!" || n.Style&yaml.TaggedStyle != 0 && n.ShortTag() != "!!str"
+	return n.Tag == "!" || (n.Style&yaml.TaggedStyle != 0 && n.ShortTag() != "!!str")
 }
 
 // members returns those of a mapping, followed by the others that it merges with <<.
@@ -318,7 +320,8 @@ func (r *reader) members(mapping *yaml.Node, depth int) (own []member) {
 				sources = value.Content
 			}
 			for _, source := range sources {
-				if source = resolve(source); source.Kind != yaml.MappingNode {
+				source = resolve(source)
+				if source.Kind != yaml.MappingNode {
 					r.fail(key.Line, "<< needs a mapping or a list of mappings")
 					continue
 				}
@@ -338,7 +341,8 @@ func (r *reader) members(mapping *yaml.Node, depth int) (own []member) {
 
 // convert returns a node as a JSON value. line is where an editor should go: for a field, the line of its name.
 func (r *reader) convert(path string, line int, n *yaml.Node, depth int) any {
-	if n = resolve(n); r.tooLarge(line, depth, len(n.Value)+1+max(0, len(path)-usualPath)) {
+	n = resolve(n)
+	if r.tooLarge(line, depth, len(n.Value)+1+max(0, len(path)-usualPath)) {
 		return nil
 	}
 	r.positions[path] = Position{r.file, line}

@@ -66,7 +66,8 @@ func (r *reader) nextLineBegins(n *yaml.Node, prefix string) bool {
 	if n.Line >= len(r.lines) {
 		return false
 	}
-	first, next := r.lines[n.Line-1], strings.TrimSpace(r.lines[n.Line])
+	first := r.lines[n.Line-1]
+	next := strings.TrimSpace(r.lines[n.Line])
 	return strings.HasPrefix(next, prefix) && strings.Contains(n.Value, " "+next) && !strings.HasSuffix(first, n.Value)
 }
 

@@ -52,13 +52,15 @@ func nextNode(decoder *json.Decoder) (*yaml.Node, error) {
 	case nil:
 		return &yaml.Node{Kind: yaml.ScalarNode, Value: "null"}, nil
 	case json.Delim:
-		n, width := &yaml.Node{Kind: yaml.MappingNode}, 0
+		n := &yaml.Node{Kind: yaml.MappingNode}
+		width := 0
 		for decoder.More() {
 			child, err := nextNode(decoder)
 			if err != nil {
 				return nil, err
 			}
-			n.Content, width = append(n.Content, child), width+len(child.Value)+2
+			n.Content = append(n.Content, child)
+			width = width + len(child.Value) + 2
 		}
 		if token == '[' {
 			n.Kind = yaml.SequenceNode

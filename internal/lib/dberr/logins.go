@@ -42,6 +42,6 @@ var poolerRefusal = regexp.MustCompile(`no such (database|user)|authentication f
 	`login rejected|pg_hba\.conf|permission denied for database|(database|role) ".*" (does not exist|is not permitted)`)
 
 func refusesLogin(e *pgconn.PgError) bool {
-	return strings.HasPrefix(e.Code, "28") || e.Code == "3D000" || e.Code == "42501" && e.Routine == "CheckMyDatabase" ||
-		e.Routine == "" && poolerRefusal.MatchString(e.Message)
+	return strings.HasPrefix(e.Code, "28") || e.Code == "3D000" || (e.Code == "42501" && e.Routine == "CheckMyDatabase") ||
+		(e.Routine == "" && poolerRefusal.MatchString(e.Message))
 }

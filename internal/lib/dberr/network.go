@@ -144,7 +144,7 @@ func connectionFailure(err error) string {
 
 func timedOut(err error) bool {
 	e, ok := errors.AsType[net.Error](err)
-	return ok && e.Timeout() || errors.Is(err, context.DeadlineExceeded)
+	return (ok && e.Timeout()) || errors.Is(err, context.DeadlineExceeded)
 }
 
 func broke(err error) bool {

@@ -117,7 +117,8 @@ func resolved(path string) string {
 		return r
 	}
 	dir, base := filepath.Split(path)
-	if dir = filepath.Clean(dir); dir == path {
+	dir = filepath.Clean(dir)
+	if dir == path {
 		return path
 	}
 	return filepath.Join(resolved(dir), base)

@@ -405,7 +405,8 @@ func (c *Cluster) launchOnce(ctx context.Context) error {
 
 	// Not CommandContext: ctx limits only the start, and the server keeps running.
 	cmd := exec.Command(c.bin.path("postgres"), c.arguments()...)
-	cmd.Stdout, cmd.Stderr = logFile, logFile
+	cmd.Stdout = logFile
+	cmd.Stderr = logFile
 	c.account.run(cmd, c.dir)
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", cmd.Path, err)

@@ -454,7 +454,7 @@ func TestPauseAndResume(t *testing.T) {
 	}
 	stopped := 0
 	for _, p := range list {
-		if p.pid != pid && p.ppid != pid || p.state == 'Z' { // an ended session that its parent can't reap now
+		if (p.pid != pid && p.ppid != pid) || p.state == 'Z' { // an ended session that its parent can't reap now
 			continue
 		}
 		if p.state != 'T' {

@@ -38,7 +38,8 @@ type repository struct {
 
 func newRepository(t *testing.T) *repository {
 	t.Helper()
-	jar, r := wrappersJAR(t), &repository{}
+	jar := wrappersJAR(t)
+	r := &repository{}
 	r.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		switch {
 		case strings.HasSuffix(request.URL.Path, ".jar"):
@@ -78,7 +79,8 @@ func wrappersJAR(t *testing.T) []byte {
 		check(tarball.WriteHeader(&tar.Header{Name: "bin/" + name, Typeflag: tar.TypeSymlink, Linkname: "../lib/" + name}))
 	}
 	xz := exec.CommandContext(t.Context(), installed.Program(t, "xz"), "-c")
-	xz.Stdin, xz.Stdout = &plain, file
+	xz.Stdin = &plain
+	xz.Stdout = file
 	check(tarball.Close(), xz.Run(), files.Close())
 	return jar.Bytes()
 }
@@ -100,7 +102,8 @@ func TestEnsureNothing(t *testing.T) {
 }
 
 func TestEnsureDownload(t *testing.T) {
-	r, path := newRepository(t), testDir(t)
+	r := newRepository(t)
+	path := testDir(t)
 	o := Options{Dir: testDir(t), Settings: throwaway, archive: r.archive, places: places{lookPath: lookIn(path)}}
 	run := func(when, statement string) {
 		t.Helper()
@@ -201,7 +204,8 @@ func TestOnlyASilentDownloadEnds(t *testing.T) {
 
 // The packages of one go test all ask for PostgreSQL at the same time.
 func TestConcurrentCallersShareADownload(t *testing.T) {
-	r, dir := newRepository(t), testDir(t)
+	r := newRepository(t)
+	dir := testDir(t)
 	fakePrograms(t, filepath.Join(dir, "postgresql.new", "bin"), "17.5") // the remains of an interrupted download
 	var callers sync.WaitGroup
 	for range 4 {
@@ -211,7 +215,8 @@ func TestConcurrentCallersShareADownload(t *testing.T) {
 			}
 		})
 	}
-	if callers.Wait(); r.downloads.Load() != 1 {
+	callers.Wait()
+	if r.downloads.Load() != 1 {
 		t.Errorf("PostgreSQL was downloaded %d times, want once", r.downloads.Load())
 	}
 }

@@ -129,7 +129,10 @@ func TestValid(t *testing.T) {
 		text, page := newPage(t, document)
 		decoder := xml.NewDecoder(strings.NewReader(strings.TrimPrefix(text, "<!DOCTYPE html>")))
 		decoder.Entity = xml.HTMLEntity
-		ids, links, open, style := map[string]bool{}, []string{}, []string{}, ""
+		ids := map[string]bool{}
+		links := []string{}
+		open := []string{}
+		style := ""
 		for {
 			token, err := decoder.Token()
 			if errors.Is(err, io.EOF) {

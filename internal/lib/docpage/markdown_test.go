@@ -18,7 +18,8 @@ func TestMarkdown(t *testing.T) {
 	var names []string
 	texts := make(map[string]string)
 	for _, page := range pages {
-		names, texts[page.Name] = append(names, page.Name), page.Text
+		names = append(names, page.Name)
+		texts[page.Name] = page.Text
 	}
 	if want := []string{"index.md", "books.md", "other.md", "responses.md", "schemas.md"}; !slices.Equal(names, want) {
 		t.Fatalf("the pages are %v, want %v", names, want)

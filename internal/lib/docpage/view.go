@@ -118,7 +118,8 @@ func (d *document) view(cfg Config) (*view, error) {
 			}
 			i, ok := at[name]
 			if !ok {
-				i, at[name] = len(v.Tags), len(v.Tags)
+				i = len(v.Tags)
+				at[name] = len(v.Tags)
 				v.Tags = append(v.Tags, tag{Name: name})
 			}
 			v.Tags[i].Operations = append(v.Tags[i].Operations, o)
@@ -157,7 +158,8 @@ func (d *document) operation(cfg Config, path, method string, item object) (oper
 		ID: o.text("operationId"), Method: strings.ToUpper(method), Path: path, Summary: o.text("summary"),
 		Description: o.text("description"), Role: o.text("x-role"),
 	}
-	query, address := url.Values{}, path
+	query := url.Values{}
+	address := path
 	for _, p := range append(item.list("parameters"), o.list("parameters")...) {
 		parameter, _, err := d.resolve(asObject(p))
 		if err != nil {
@@ -409,7 +411,7 @@ func (d *document) example(s object, name string) any {
 		members := ordered{}
 		for i, key := range s.object("properties").keys() {
 			// Include the required properties, or the first property if none is required.
-			if slices.Contains(s.list("required"), any(key)) || i == 0 && len(s.list("required")) == 0 {
+			if slices.Contains(s.list("required"), any(key)) || (i == 0 && len(s.list("required")) == 0) {
 				members = append(members, yaml.MapItem{Key: key, Value: d.example(s.object("properties").object(key), key)})
 			}
 		}

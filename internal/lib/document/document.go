@@ -58,7 +58,8 @@ func add(object map[string]any, name string, value any) {
 
 // firstByte returns the first byte after a byte order mark and white space, or 0 if there is none.
 func firstByte(doc []byte) byte {
-	if doc = bytes.TrimLeft(bytes.TrimPrefix(doc, []byte("\ufeff")), " \t\r\n"); len(doc) > 0 {
+	doc = bytes.TrimLeft(bytes.TrimPrefix(doc, []byte("\ufeff")), " \t\r\n")
+	if len(doc) > 0 {
 		return doc[0]
 	}
 	return 0

@@ -94,7 +94,8 @@ func TestFormAgreesWithSignatures(t *testing.T) {
 		if values, err := url.ParseQuery(body); err == nil {
 			want := map[string]any{}
 			for name, texts := range values {
-				if want[name] = texts; len(texts) == 1 {
+				want[name] = texts
+				if len(texts) == 1 {
 					want[name] = texts[0]
 				}
 			}

@@ -63,7 +63,8 @@ func Form(body []byte, contentType string, invalid any) (map[string]any, error) 
 			label = f.text
 		}
 	}
-	charset, form := lookUpCharset(label), make(map[string]any, len(fields))
+	charset := lookUpCharset(label)
+	form := make(map[string]any, len(fields))
 	for _, f := range fields {
 		name, ok := toUTF8(f.name, charset)
 		if !ok {
@@ -111,14 +112,17 @@ func unescape(text string) string {
 			c = ' '
 		} else if c == '%' && i+2 < len(text) && isHex(text[i+1]) && isHex(text[i+2]) {
 			escaped, _ := strconv.ParseUint(text[i+1:i+3], 16, 8) // two hex digits always fit
-			c, i = byte(escaped), i+2
+			c = byte(escaped)
+			i = i + 2
 		}
 		plain = append(plain, c)
 	}
 	return string(plain)
 }
 
-func isHex(c byte) bool { return c >= '0' && c <= '9' || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F' }
+func isHex(c byte) bool {
+	return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F')
+}
 
 func multipartFields(body []byte, boundary string) (fields []field, _ error) {
 	parts := multipart.NewReader(bytes.NewReader(body), boundary)

@@ -69,7 +69,8 @@ func (d *jsonText) validateChildren(pos, depth int) (end int, ok bool) {
 	if d.text[pos] == '{' {
 		closing = '}'
 	}
-	if pos = d.skipSpace(pos + 1); byteAt(d.text, pos) == closing {
+	pos = d.skipSpace(pos + 1)
+	if byteAt(d.text, pos) == closing {
 		return pos + 1, true
 	}
 	for {
@@ -78,7 +79,8 @@ func (d *jsonText) validateChildren(pos, depth int) (end int, ok bool) {
 				return 0, false
 			}
 			pos, ok = StringEnd(d.text, pos)
-			if pos = d.skipSpace(pos); !ok || byteAt(d.text, pos) != ':' {
+			pos = d.skipSpace(pos)
+			if !ok || byteAt(d.text, pos) != ':' {
 				return 0, false
 			}
 			pos = d.skipSpace(pos + 1)
@@ -86,7 +88,8 @@ func (d *jsonText) validateChildren(pos, depth int) (end int, ok bool) {
 		if pos, ok = d.validate(pos, depth); !ok {
 			return 0, false
 		}
-		if pos = d.skipSpace(pos); byteAt(d.text, pos) != ',' {
+		pos = d.skipSpace(pos)
+		if byteAt(d.text, pos) != ',' {
 			return pos + 1, byteAt(d.text, pos) == closing
 		}
 		pos = d.skipSpace(pos + 1)
@@ -112,7 +115,7 @@ func (d *jsonText) scalarEnd(pos int) (int, bool) {
 
 func (d *jsonText) skipSpace(pos int) int {
 	for ; pos < len(d.text); pos++ {
-		if c := d.text[pos]; c > ' ' || c != ' ' && c != '\n' && c != '\r' && c != '\t' {
+		if c := d.text[pos]; c > ' ' || (c != ' ' && c != '\n' && c != '\r' && c != '\t') {
 			break
 		}
 	}
@@ -153,7 +156,7 @@ func (v JSON) IsList() bool { return v.first() == '[' }
 func (v JSON) IsString() bool { return v.first() == '"' }
 
 // IsNumber reports whether v is a number.
-func (v JSON) IsNumber() bool { return v.first() == '-' || '0' <= v.first() && v.first() <= '9' }
+func (v JSON) IsNumber() bool { return v.first() == '-' || ('0' <= v.first() && v.first() <= '9') }
 
 // Text returns the value as it was written.
 func (v JSON) Text() string { return v.doc.text[v.start:v.doc.end(int(v.start))] }
@@ -190,7 +193,8 @@ func (v JSON) walk(yield func(string, JSON) bool) int {
 		if !yield(name, JSON{d, int32(pos)}) {
 			break
 		}
-		if pos = d.skipSpace(d.end(pos)); d.text[pos] == ',' {
+		pos = d.skipSpace(d.end(pos))
+		if d.text[pos] == ',' {
 			pos = d.skipSpace(pos + 1)
 		}
 	}

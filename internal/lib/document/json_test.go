@@ -13,7 +13,8 @@ import (
 // tree reads all of a value, as encoding/json does with UseNumber.
 func tree(t *testing.T, v document.JSON) any {
 	t.Helper()
-	object, list := map[string]any{}, []any{}
+	object := map[string]any{}
+	list := []any{}
 	for quoted, child := range v.Children() {
 		list = append(list, tree(t, v.At(child.Position())))
 		if v.IsObject() {
@@ -45,14 +46,16 @@ func TestReadJSON(t *testing.T) {
 	pick := func(texts ...string) string { return texts[random.IntN(len(texts))] }
 	var value func(depth int) string
 	value = func(depth int) string {
-		space, kind := pick("", "", " ", "\r\n\t"), random.IntN(3)
+		space := pick("", "", " ", "\r\n\t")
+		kind := random.IntN(3)
 		if depth == 0 || kind == 0 {
 			return space + pick("0", "-1.5e+3", "true", "false", "null", `""`, `"]}\"\\"`, `"\u0041\n"`,
 				`"`+strings.Repeat("[", 150)+`"`) + space
 		}
 		children := make([]string, random.IntN(5))
 		for i := range children {
-			if children[i] = value(depth - 1); kind == 1 {
+			children[i] = value(depth - 1)
+			if kind == 1 {
 				children[i] = space + pick(`"a"`, `"b"`, `"\u0061"`, `"{"`, `""`) + space + ":" + children[i]
 			}
 		}
@@ -70,7 +73,8 @@ func TestReadJSON(t *testing.T) {
 		}
 		var want any
 		decoder := json.NewDecoder(strings.NewReader(text))
-		if decoder.UseNumber(); ok && (decoder.Decode(&want) != nil || !reflect.DeepEqual(tree(t, v), want)) {
+		decoder.UseNumber()
+		if ok && (decoder.Decode(&want) != nil || !reflect.DeepEqual(tree(t, v), want)) {
 			t.Fatalf("ReadJSON(%q) = %v, want %v", text, tree(t, v), want)
 		}
 	}

@@ -16,7 +16,8 @@ func StringEnd[T string | []byte](data T, start int) (int, bool) {
 		case c < ' ':
 			return start, false
 		case c == '\\':
-			if i++; i == len(data) {
+			i++
+			if i == len(data) {
 				return start, false
 			}
 			switch data[i] {
@@ -135,7 +136,8 @@ func Unescape(raw string) (string, bool) {
 					return "", false
 				}
 				low, _ := hex4(raw[i+3:])
-				if r = utf16.DecodeRune(r, low); r == utf8.RuneError {
+				r = utf16.DecodeRune(r, low)
+				if r == utf8.RuneError {
 					return "", false
 				}
 				i += 6

@@ -144,7 +144,7 @@ func (s *finding) document(doc []byte, l layer) bool {
 
 func isCompressed(doc []byte) bool {
 	return bytes.HasPrefix(doc, []byte("\x1f\x8b\x08")) ||
-		len(doc) > 1 && doc[0] == 0x78 && bytes.IndexByte([]byte("\x01\x5e\x9c\xda"), doc[1]) >= 0
+		(len(doc) > 1 && doc[0] == 0x78 && bytes.IndexByte([]byte("\x01\x5e\x9c\xda"), doc[1]) >= 0)
 }
 
 // utf16Of returns the encoding of a document that starts with a byte order mark or an ASCII character in UTF-16.
@@ -162,7 +162,8 @@ func utf16Of(doc []byte) encoding.Encoding {
 
 // decompress searches as much of a compressed document as can be read. It returns the error that ended the reading.
 func (s *finding) decompress(doc []byte, l layer) (found bool, err error) {
-	if l = l.below(); l.compressed == maxCompressed {
+	l = l.below()
+	if l.compressed == maxCompressed {
 		s.skip(errNested)
 		return false, nil
 	}
@@ -181,7 +182,8 @@ func (s *finding) decompress(doc []byte, l layer) (found bool, err error) {
 	}
 	buffered := bufio.NewReader(from)
 	start, _ := buffered.Peek(3) // the next read repeats an error
-	if from = buffered; isCompressed(start) {
+	from = buffered
+	if isCompressed(start) {
 		inner, err := io.ReadAll(io.LimitReader(from, windowSize))
 		return s.document(inner, l), err
 	}
@@ -227,7 +229,7 @@ func isBinary(text []byte) bool {
 	if utf8.Valid(text) {
 		return bytes.Count(text, []byte{0}) > len(text)/4
 	}
-	return slices.ContainsFunc(text, func(b byte) bool { return b < '\t' || b > '\r' && b < ' ' && b != 0x1b })
+	return slices.ContainsFunc(text, func(b byte) bool { return b < '\t' || (b > '\r' && b < ' ' && b != 0x1b) })
 }
 
 func isASCII(text []byte) bool {
@@ -240,11 +242,13 @@ func (s *finding) show(text []byte) bool {
 
 // spend counts work in bytes, and reports whether the search may continue.
 func (s *finding) spend(size int) bool {
-	if s.shown += size; s.shown > maxShown {
+	s.shown += size
+	if s.shown > maxShown {
 		s.stopped = true
 		s.skip(errTooLarge)
 	} else if s.Timeout > 0 && s.shown-s.timedAt >= windowOverlap {
-		if s.timedAt = s.shown; time.Since(s.started) > s.Timeout {
+		s.timedAt = s.shown
+		if time.Since(s.started) > s.Timeout {
 			s.stopped = true
 			s.skip(errTooSlow)
 		}
@@ -280,7 +284,8 @@ func (s *finding) text(text []byte, l layer) bool {
 			}
 		}
 		var changed bool
-		if text, changed = removeEscapes(text, l.kept, isCopy); !changed {
+		text, changed = removeEscapes(text, l.kept, isCopy)
+		if !changed {
 			return l.kept == "" && s.inBase64(text, l)
 		}
 	}
@@ -294,7 +299,8 @@ var charsetLabel = regexp.MustCompile(`^(?:_?["']?\s*=\s*["']?|_?"\r\n\r\n)([\w.
 func (s *finding) inCharsets(text []byte, l layer) bool {
 	for _, word := range []string{"charset", "Charset", "CHARSET", "encoding"} {
 		for rest, found := text, true; found; {
-			if _, rest, found = bytes.Cut(rest, []byte(word)); found {
+			_, rest, found = bytes.Cut(rest, []byte(word))
+			if found {
 				if label := charsetLabel.FindSubmatch(rest[:min(len(rest), 50)]); label != nil {
 					s.declare(string(label[1]))
 				}
@@ -307,7 +313,8 @@ func (s *finding) inCharsets(text []byte, l layer) bool {
 	charsets := s.charsets
 	// A window can start and end within a character.
 	if len(charsets) == 0 && !utf8.Valid(trimPartialRunes(text)) {
-		if charsets = []encoding.Encoding{charmap.Windows1252}; !l.guessed {
+		charsets = []encoding.Encoding{charmap.Windows1252}
+		if !l.guessed {
 			s.skip(errCharset)
 		}
 	}
@@ -348,19 +355,24 @@ func (s *finding) declare(label string) {
 // inBase64 searches each part of a text that could be base64, such as a field of Pub/Sub or the payload of a JWS.
 func (s *finding) inBase64(text []byte, l layer) bool {
 	below := l.below()
-	below.guessed, below.converted, below.continued = true, false, false
+	below.guessed = true
+	below.converted = false
+	below.continued = false
 	var decoded []byte
 	for start, end := range base64Runs(text, s.minBase64) {
 		shifts := 1
 		if l.continued && start < 16 { // the window may have cut the base64, or an escape in it
-			shifts, below.continued = 4, true
+			shifts = 4
+			below.continued = true
 		}
 		for shift := range shifts {
-			if decoded = appendBase64(decoded[:0], text[start+shift:end]); s.document(decoded, below) {
+			decoded = appendBase64(decoded[:0], text[start+shift:end])
+			if s.document(decoded, below) {
 				return true
 			}
 		}
-		if below.continued = false; s.stopped {
+		below.continued = false
+		if s.stopped {
 			break
 		}
 	}

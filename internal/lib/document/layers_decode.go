@@ -40,7 +40,8 @@ func removeEscapes(text []byte, except string, inPlace bool) (_ []byte, changed 
 			continue
 		}
 		if !changed {
-			if plain, changed = text[:0], true; !inPlace {
+			plain, changed = text[:0], true
+			if !inPlace {
 				plain = make([]byte, 0, len(text))
 			}
 		}
@@ -146,7 +147,9 @@ func appendBase64(to, text []byte) []byte {
 	var bits, count uint
 	for _, c := range text {
 		if value := base64Values[c]; value != 0 {
-			if bits, count = bits<<6|uint(value-1), count+6; count >= 8 {
+			bits = bits<<6 | uint(value-1)
+			count = count + 6
+			if count >= 8 {
 				count -= 8
 				to = append(to, byte(bits>>count))
 			}

@@ -79,9 +79,11 @@ func inCharset(charset encoding.Encoding, text string) string {
 func TestFind(t *testing.T) {
 	t.Parallel()
 	const name = "Jürgen O'Neil"
-	latin, gbk := inCharset(charmap.Windows1252, name), inCharset(simplifiedchinese.GBK, "郑伟")
+	latin := inCharset(charmap.Windows1252, name)
+	gbk := inCharset(simplifiedchinese.GBK, "郑伟")
 	wide := inCharset(unicode.UTF16(unicode.BigEndian, unicode.UseBOM), inXML(name))
-	long, filler := gzipped(strings.Repeat("order ", 1000)+name), strings.Repeat("order, ", 10)
+	long := gzipped(strings.Repeat("order ", 1000) + name)
+	filler := strings.Repeat("order, ", 10)
 	noise := make([]byte, 1000)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(noise)
 	nested := name
@@ -162,7 +164,8 @@ func TestFindInRandomLayers(t *testing.T) {
 	}
 	for range 500 {
 		text := []string{`Müller & "Söhne"`, "ada+1@example.com", "张三🎉", `C:\new/<b>`}[random.IntN(4)]
-		doc, order := strings.Repeat(".", random.IntN(3))+text, random.Perm(len(layers))[:1+random.IntN(4)]
+		doc := strings.Repeat(".", random.IntN(3)) + text
+		order := random.Perm(len(layers))[:1+random.IntN(4)]
 		for _, layer := range order {
 			doc = layers[layer](doc)
 		}

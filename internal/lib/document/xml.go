@@ -113,7 +113,8 @@ func (e *element) add(name string, value any) {
 var textTypes = []string{"boolean", "date", "dateTime", "datetime", "decimal", "float", "integer", "symbol"}
 
 func (e *element) value() any {
-	text, isLeaf := string(bytes.TrimSpace(e.text)), e.members == nil
+	text := string(bytes.TrimSpace(e.text))
+	isLeaf := e.members == nil
 	for _, a := range e.attributes {
 		switch name := a.Name.Local; {
 		case name == "xmlns" || a.Name.Space == "xmlns":

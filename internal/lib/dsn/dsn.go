@@ -128,7 +128,8 @@ func (d *DSN) read(text string) error {
 		return d.readURL(engine, scheme, rest)
 	}
 	if m := pdoPrefix.FindStringSubmatch(text); m != nil {
-		d.Engine, d.dialect = engines[strings.ToLower(m[1])], framework
+		d.Engine = engines[strings.ToLower(m[1])]
+		d.dialect = framework
 		if strings.Contains(m[2], ";") {
 			return d.readSemicolons(m[2])
 		}
@@ -196,7 +197,7 @@ func recognized(text string) bool {
 	engine, _, _ := cutScheme(text)
 	key := firstKey.FindStringSubmatch(text)
 	return engine != 0 || pdoPrefix.MatchString(text) || goAddress.MatchString(text) || client.MatchString(text) ||
-		key != nil && roleOf(key[1]).locates()
+		(key != nil && roleOf(key[1]).locates())
 }
 
 // add appends a parameter. Like both drivers, it drops an earlier parameter with the same key.

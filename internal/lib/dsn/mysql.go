@@ -76,10 +76,13 @@ func (d *DSN) locate(cfg *mysql.Config, parts map[role]string, database string) 
 	if strings.HasPrefix(host, "/") {
 		host, socket = "", host
 	}
-	cfg.User, cfg.Passwd, cfg.DBName = parts[roleUser], parts[rolePassword], cmp.Or(parts[roleDatabase], database)
+	cfg.User = parts[roleUser]
+	cfg.Passwd = parts[rolePassword]
+	cfg.DBName = cmp.Or(parts[roleDatabase], database)
 	cfg.Net, cfg.Addr = "tcp", net.JoinHostPort(host, cmp.Or(parts[rolePort], "3306"))
 	if socket != "" {
-		cfg.Net, cfg.Addr = "unix", socket
+		cfg.Net = "unix"
+		cfg.Addr = socket
 	}
 	switch {
 	case strings.Contains(host, ","):
@@ -97,7 +100,8 @@ func (d *DSN) locate(cfg *mysql.Config, parts map[role]string, database string) 
 // secure sets up TLS. The driver's own parameter tls has been applied to cfg.
 func (d *DSN) secure(cfg *mysql.Config, s *security, host string) (err error) {
 	if s.cert != "" && s.key == "" && s.ca == "" { // Prisma uses sslcert for the authority
-		s.ca, s.cert = s.cert, ""
+		s.ca = s.cert
+		s.cert = ""
 	}
 	if d.dialect == properties && s.level() == unset {
 		s.implied = prefer // the default of these drivers
@@ -124,7 +128,7 @@ func (d *DSN) secure(cfg *mysql.Config, s *security, host string) (err error) {
 	if l <= disable {
 		return nil
 	}
-	cfg.AllowFallbackToPlaintext = l < require || asked < require && cfg.AllowFallbackToPlaintext
+	cfg.AllowFallbackToPlaintext = l < require || (asked < require && cfg.AllowFallbackToPlaintext)
 	cfg.TLS, err = s.config(l, cmp.Or(host, "localhost"))
 	return err
 }

@@ -45,7 +45,8 @@ func TestMySQLModes(t *testing.T) {
 		t.Run(server.Name, func(t *testing.T) {
 			t.Parallel()
 			db := server.New(t)
-			at, ca := strings.Replace(db.URL, "@localhost/", "@db/", 1), db.CA
+			at := strings.Replace(db.URL, "@localhost/", "@db/", 1)
+			ca := db.CA
 			want := make(map[string]string)
 			if server.Name == "MySQL" {
 				var data string

@@ -30,7 +30,8 @@ func describe(cfg *mysql.Config) string {
 	default:
 		security = " required"
 	}
-	cfg.TLSConfig, cfg.AllowFallbackToPlaintext = "", false
+	cfg.TLSConfig = ""
+	cfg.AllowFallbackToPlaintext = false
 	return cfg.FormatDSN() + security
 }
 

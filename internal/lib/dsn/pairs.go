@@ -92,8 +92,9 @@ func (d *DSN) readSemicolons(text string) error {
 func (d *DSN) guessEngine() error {
 	var byKeys Engine
 	for _, p := range d.params {
-		key, value := normalize(p.key), strings.ToLower(p.value)
-		named := key == "driver" || roleOf(key) == roleHost && strings.HasSuffix(value, ".database.azure.com")
+		key := normalize(p.key)
+		value := strings.ToLower(p.value)
+		named := key == "driver" || (roleOf(key) == roleHost && strings.HasSuffix(value, ".database.azure.com"))
 		switch {
 		case named && strings.Contains(value, "postgres"),
 			key == "port" && slices.Contains([]string{"5432", "6432", "6543"}, value):
@@ -106,7 +107,7 @@ func (d *DSN) guessEngine() error {
 		case key == "uid", key == "allowuservariables", key == "allowpublickeyretrieval", key == "charset",
 			key == "sslmode" && slices.Contains([]string{"none", "preferred", "required"}, value):
 			byKeys = MySQL
-		case byKeys == 0 && (key == "host" || key == "searchpath" || key == "sslmode" && value == "require"):
+		case byKeys == 0 && (key == "host" || key == "searchpath" || (key == "sslmode" && value == "require")):
 			byKeys = PostgreSQL
 		}
 	}

@@ -93,7 +93,7 @@ var serverSettings = map[Engine][]string{
 
 // maybeSetting reports whether the server could have a setting by that name.
 func (d *DSN) maybeSetting(key string) bool {
-	return strings.ContainsAny(key, "_.") && !strings.Contains(key, "-") ||
+	return (strings.ContainsAny(key, "_.") && !strings.Contains(key, "-")) ||
 		slices.Contains(serverSettings[d.Engine], strings.ToLower(key))
 }
 

@@ -110,7 +110,8 @@ type limitedBuffer struct {
 }
 
 func (b *limitedBuffer) Write(p []byte) (int, error) {
-	if b.exceeded = len(b.content)+len(p) > maxPassword; b.exceeded {
+	b.exceeded = len(b.content)+len(p) > maxPassword
+	if b.exceeded {
 		return 0, io.ErrShortWrite
 	}
 	b.content = append(b.content, p...)

@@ -100,7 +100,8 @@ func (d *DSN) postgresSettings() (map[string]string, error) {
 			settings["target_session_attrs"] = cmp.Or(targets[normalize(p.value)], p.value)
 		case roleDriver:
 			i := slices.IndexFunc(pgxKeys, func(key string) bool { return normalize(key) == normalize(p.key) })
-			if settings[pgxKeys[i]] = p.value; pgxKeys[i] == "channel_binding" {
+			settings[pgxKeys[i]] = p.value
+			if pgxKeys[i] == "channel_binding" {
 				settings[pgxKeys[i]] = strings.ToLower(p.value)
 			}
 		case roleTLS:
@@ -177,8 +178,8 @@ func (d *DSN) checkServer(settings map[string]string) error {
 	for _, p := range d.params {
 		role := roleOf(p.key)
 		unknown := role == roleUnknown && !slices.Contains(pgxKeys, p.key)
-		if unknown && (!d.maybeSetting(p.key) || lostHost.MatchString(p.key+"=")) ||
-			d.scheme == "" && role.locates() && lostHost.MatchString(p.value) {
+		if (unknown && (!d.maybeSetting(p.key) || lostHost.MatchString(p.key+"="))) ||
+			(d.scheme == "" && role.locates() && lostHost.MatchString(p.value)) {
 			return errNoHost
 		}
 		located = located || !unknown

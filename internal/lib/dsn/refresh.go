@@ -16,8 +16,11 @@ import (
 func Refresh(ctx context.Context, cfg *pgx.ConnConfig, password Password) (err error) {
 	if current, err := pgconn.ParseConfig(cfg.ConnString()); err == nil {
 		current.Password = cmp.Or(current.Password, cfg.Password)
-		current.RuntimeParams, current.ConnectTimeout = cfg.RuntimeParams, cfg.ConnectTimeout
-		current.OnNotice, current.OnPgError, current.OnNotification = cfg.OnNotice, cfg.OnPgError, cfg.OnNotification
+		current.RuntimeParams = cfg.RuntimeParams
+		current.ConnectTimeout = cfg.ConnectTimeout
+		current.OnNotice = cfg.OnNotice
+		current.OnPgError = cfg.OnPgError
+		current.OnNotification = cfg.OnNotification
 		cfg.Config = *current // as a whole, because a private field ties the client certificate to TLSConfig
 	}
 	if password != nil {

@@ -59,7 +59,8 @@ func (s *security) level() level {
 
 // addTLS records a parameter whose role is roleTLS.
 func (d *DSN) addTLS(s *security, p param) error {
-	key, value := normalize(p.key), normalize(p.value)
+	key := normalize(p.key)
+	value := normalize(p.value)
 	on, isBool := booleans[value]
 	mode, isMode := levels[value]
 	imply := func(l level) { s.implied = max(s.implied, l) }
@@ -144,7 +145,7 @@ func (s *security) addSwitch(key string, on bool) {
 
 // switchedOn returns the level that true means for a switch. Some drivers then verify the server; others only encrypt.
 func (d *DSN) switchedOn(key string) level {
-	if key == "tls" || d.dialect == properties && d.scheme != "" && !strings.HasPrefix(d.scheme, "jdbc:mysql") {
+	if key == "tls" || (d.dialect == properties && d.scheme != "" && !strings.HasPrefix(d.scheme, "jdbc:mysql")) {
 		return verifyFull
 	}
 	return require

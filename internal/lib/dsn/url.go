@@ -42,7 +42,9 @@ func cutScheme(text string) (engine Engine, scheme, rest string) {
 // A password may contain @ / ? # without percent-encoding, so any @ could be the one before the host. The engine's own
 // interpretation is used if it is valid. Otherwise the host follows the first @ after which the rest is valid.
 func (d *DSN) readURL(engine Engine, scheme, text string) error {
-	d.Engine, d.scheme, d.dialect = engine, scheme, framework
+	d.Engine = engine
+	d.scheme = scheme
+	d.dialect = framework
 	switch {
 	case scheme == "postgres", scheme == "postgresql", scheme == "mysql", scheme == "mariadb":
 		d.dialect = native
@@ -123,7 +125,8 @@ func (d *DSN) readLocation(text string, strict bool) error {
 	}
 	hosts := text[:end]
 	if m := network.FindStringSubmatch(text); m != nil && d.Engine == MySQL {
-		hosts, end = m[1], len(m[0])
+		hosts = m[1]
+		end = len(m[0])
 		d.addPart("socket", m[2], literal)
 	}
 	if err := d.readHosts(hosts); err != nil {
@@ -139,7 +142,7 @@ func (d *DSN) readLocation(text string, strict bool) error {
 	}
 	// An incomplete address, as in user:pa@/ss@host or user:/pass@host, is more likely part of a password.
 	hasPassword := slices.ContainsFunc(d.params, func(p param) bool { return p.key == "password" })
-	half := strings.HasSuffix(hosts, ":") || hosts == "" && hasPassword && !strings.Contains(query, "host=")
+	half := strings.HasSuffix(hosts, ":") || (hosts == "" && hasPassword && !strings.Contains(query, "host="))
 	name, ok := strings.CutPrefix(path, "/")
 	switch {
 	case !ok && path != "":
@@ -169,7 +172,8 @@ func (d *DSN) readHosts(text string) error {
 		m := hostPort.FindStringSubmatch(address)
 		hosts, ports = append(hosts, m[1]+m[2]), append(ports, m[3])
 	}
-	host, port := strings.Join(hosts, ","), strings.Join(ports, ",")
+	host := strings.Join(hosts, ",")
+	port := strings.Join(ports, ",")
 	d.addPart("host", host, decode)
 	d.addPart("port", port, decode)
 	if strings.HasPrefix(decode(host), "/") && strings.Contains(host, "@") {
@@ -189,7 +193,7 @@ func (d *DSN) readQuery(query string, strict bool) error {
 		key, raw, hasValue := strings.Cut(pair, "=")
 		key = decode(key)
 		role := roleOf(key)
-		if !keyName.MatchString(key) || !hasValue && role == roleUnknown {
+		if !keyName.MatchString(key) || (!hasValue && role == roleUnknown) {
 			return errors.New("a parameter is not name=value: percent-encode & in a password as %26")
 		}
 		if role == roleUnknown && !strings.Contains(key, ".") && strayAt(raw, strict) {
@@ -218,7 +222,8 @@ var goAddress = regexp.MustCompile(`^([^=:]*(?::.*)?@)?(?:tcp[46]?|unix)\([^()]*
 
 // readGo reads such a DSN. Its password is not percent-encoded.
 func (d *DSN) readGo(text string) error {
-	d.Engine, d.dialect = MySQL, framework
+	d.Engine = MySQL
+	d.dialect = framework
 	user := goAddress.FindStringSubmatch(text)[1]
 	d.readUser(strings.TrimSuffix(user, "@"), literal)
 	if strings.ContainsAny(text, "\r\n") {

@@ -4,9 +4,12 @@ package editdistance
 // Between returns the number of edits that turn a into b. An edit inserts, deletes or replaces one character, or swaps
 // two adjacent characters. This is the optimal string alignment distance.
 func Between(a, b string) int {
-	from, to := []rune(a), []rune(b)
+	from := []rune(a)
+	to := []rune(b)
 	// The last three rows of the distance matrix.
-	beforeLast, last, row := make([]int, len(to)+1), make([]int, len(to)+1), make([]int, len(to)+1)
+	beforeLast := make([]int, len(to)+1)
+	last := make([]int, len(to)+1)
+	row := make([]int, len(to)+1)
 	for j := range last {
 		last[j] = j
 	}

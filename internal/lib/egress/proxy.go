@@ -38,7 +38,7 @@ func (e *ProxyError) Unwrap() error { return e.Err }
 // which may contain a password.
 func ParseProxy(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" ||
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" ||
 		strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" {
 		return nil, errors.New("it must be http://host:port or https://host:port, with user:password@ before the host if " +
 			"the proxy requires them")

@@ -232,7 +232,8 @@ func TestParseProxy(t *testing.T) {
 // TestDirect: an exception avoids the proxy, but not the rules.
 func TestDirect(t *testing.T) {
 	t.Parallel()
-	p, handler := newProxy(t, false), httptest.NewServer(http.NotFoundHandler())
+	p := newProxy(t, false)
+	handler := httptest.NewServer(http.NotFoundHandler())
 	defer handler.Close()
 	p.status.Store(http.StatusForbidden)
 	_, port, _ := net.SplitHostPort(handler.Listener.Addr().String())
@@ -253,7 +254,7 @@ func TestDirect(t *testing.T) {
 		if err == nil {
 			_ = conn.Close()
 		}
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+		if (err == nil) != (c.want == "") || (err != nil && !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

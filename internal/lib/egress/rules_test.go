@@ -77,8 +77,8 @@ func TestLists(t *testing.T) {
 			t.Parallel()
 			d := egress.New(egress.Policy{Allow: rules(t, tc.allow...), Deny: rules(t, tc.deny...)})
 			err := d.CheckHost(tc.host)
-			if (err != nil) != (tc.why != "") || err != nil && (!errors.Is(err, egress.ErrDenied) ||
-				!strings.Contains(err.Error(), tc.why)) {
+			if (err != nil) != (tc.why != "") || (err != nil && (!errors.Is(err, egress.ErrDenied) ||
+				!strings.Contains(err.Error(), tc.why))) {
 				t.Errorf("CheckHost(%q) = %v, want %q", tc.host, err, tc.why)
 			}
 		})

@@ -42,7 +42,8 @@ func Parse(text string) (f File, _ error) {
 		if match == nil {
 			return nil, fmt.Errorf("line %d isn't NAME=VALUE, or lacks a closing quotation mark", number)
 		}
-		e, rest := entry{text: match[0], name: match[line.SubexpIndex("name")]}, match[line.SubexpIndex("rest")]
+		e := entry{text: match[0], name: match[line.SubexpIndex("name")]}
+		rest := match[line.SubexpIndex("rest")]
 		for _, part := range quotedPart.FindAllStringSubmatch(match[line.SubexpIndex("quoted")], -1) {
 			if strings.HasPrefix(rest, "#") {
 				return nil, fmt.Errorf("line %d ends in a comment, which systemd adds to the value; give it its own line", number)
@@ -50,7 +51,9 @@ func Parse(text string) (f File, _ error) {
 			e.value += part[1] + quotedEscape.ReplaceAllString(part[2], "$1")
 		}
 		e.value += escape.ReplaceAllString(rest, "$1")
-		f, text, number = append(f, e), text[len(e.text):], number+strings.Count(e.text, "\n")
+		f = append(f, e)
+		text = text[len(e.text):]
+		number = number + strings.Count(e.text, "\n")
 	}
 	return f, nil
 }
@@ -80,7 +83,8 @@ func (f File) Line(name, value string) (found int) {
 // With returns the text of the file with these values, and the names that have changed. All other lines stay. systemd
 // and sh read the new lines alike.
 func (f File) With(values map[string]string) (text string, changed []string) {
-	before, lines := f.Values(), make([]string, len(f))
+	before := f.Values()
+	lines := make([]string, len(f))
 	last := make(map[string]int)
 	for i, e := range f {
 		lines[i], last[e.name] = e.text, i

@@ -46,7 +46,8 @@ func TestWithKeepsOtherLines(t *testing.T) {
 }
 
 func TestShellReadsWhatIsWritten(t *testing.T) {
-	random, letters := rand.New(rand.NewPCG(1, 1)), []rune("Q#$'\"\\` \t\n;&=~é")
+	random := rand.New(rand.NewPCG(1, 1))
+	letters := []rune("Q#$'\"\\` \t\n;&=~é")
 	values := make(map[string]string)
 	for i := range 300 {
 		for range 1 + random.IntN(6) {
@@ -63,7 +64,8 @@ func TestShellReadsWhatIsWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	parsed, sourced := f.Values(), strings.Split(string(out), "|")
+	parsed := f.Values()
+	sourced := strings.Split(string(out), "|")
 	for i, name := range names {
 		if parsed[name] != values[name] || sourced[i] != values[name] {
 			t.Errorf("%q is read as %q, and by sh as %q", values[name], parsed[name], sourced[i])

@@ -113,7 +113,8 @@ func (t *Transport) closeIdle(unused time.Duration) {
 		for _, c := range list[:young] {
 			_ = c.Close()
 		}
-		if t.idle[address] = slices.Delete(list, 0, young); young == len(list) {
+		t.idle[address] = slices.Delete(list, 0, young)
+		if young == len(list) {
 			delete(t.idle, address)
 		}
 	}
@@ -139,7 +140,8 @@ func (t *Transport) take(address string) *conn {
 		}
 		c := list[len(list)-1]
 		list[len(list)-1] = nil
-		if t.idle[address] = list[:len(list)-1]; len(list) == 1 {
+		t.idle[address] = list[:len(list)-1]
+		if len(list) == 1 {
 			delete(t.idle, address)
 		}
 		t.mu.Unlock()
@@ -196,7 +198,8 @@ func (c *conn) Read(p []byte) (int, error) {
 
 // exchange writes a request and reads the headers of its response.
 func (c *conn) exchange(r *http.Request, trace *httptrace.ClientTrace) (*http.Response, error) {
-	c.headers, c.written = c.transport.MaxHeader, nil
+	c.headers = c.transport.MaxHeader
+	c.written = nil
 	if r.ContentLength > writeSize {
 		written := make(chan struct{})
 		c.written = written
@@ -212,7 +215,8 @@ func (c *conn) exchange(r *http.Request, trace *httptrace.ClientTrace) (*http.Re
 		}()
 	} else {
 		err := c.write(r)
-		if wrote(trace, err); err != nil {
+		wrote(trace, err)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -100,8 +100,8 @@ func TestAnswers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			whole := !strings.Contains(raw, "Content-Length") && !strings.Contains(raw, "chunked") &&
-				!strings.Contains(raw, "204") || name == "cut off"
+			whole := (!strings.Contains(raw, "Content-Length") && !strings.Contains(raw, "chunked") &&
+				!strings.Contains(raw, "204")) || name == "cut off"
 			url, accepted := serve(t, func(conn net.Conn, _ *http.Request) {
 				_, _ = io.WriteString(conn, raw)
 				if whole {
@@ -197,7 +197,8 @@ func TestEarlyAnswerAndReset(t *testing.T) {
 			_ = conn.Close() // with unread data, so it resets the connection
 		}
 	}()
-	transport, body := newTransport(t), strings.Repeat("x", 16<<20)
+	transport := newTransport(t)
+	body := strings.Repeat("x", 16<<20)
 	for range 300 {
 		if status, _, err := post(t.Context(), t, transport, "http://"+listener.Addr().String(), body); status != 200 {
 			t.Fatalf("status %d, %v, want 200", status, err)
@@ -262,7 +263,8 @@ func TestIdle(t *testing.T) {
 		}
 		wantOpen := func(when string, want int64) {
 			t.Helper()
-			if synctest.Wait(); open.Load() != want {
+			synctest.Wait()
+			if open.Load() != want {
 				t.Errorf("%s, %d connections are open, want %d", when, open.Load(), want)
 			}
 		}

@@ -14,7 +14,7 @@ func Earliest(times ...time.Time) time.Time { return slices.MinFunc(times, time.
 
 // EarliestSet returns the earlier of two times, where the zero time means that one isn't set.
 func EarliestSet(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a

@@ -30,7 +30,8 @@ func Free() (netip.AddrPort, error) {
 	for range ports {
 		port := firstPort + (begin+given.Add(1))%ports
 		address := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(port))
-		if last = try(address.String()); last == nil {
+		last = try(address.String())
+		if last == nil {
 			return address, nil
 		}
 	}

@@ -30,8 +30,8 @@ func Problem(text string) string {
 		return "looks like a part of a list in braces, which globs don't have"
 	}
 	// Capitalized words are usually one name, such as GitLab's "Push Hook".
-	if strings.ContainsAny(text, ",;|") || strings.ContainsFunc(text, unicode.IsSpace) &&
-		(strings.ContainsAny(text, "._/") || !strings.ContainsFunc(text, unicode.IsUpper)) {
+	if strings.ContainsAny(text, ",;|") || (strings.ContainsFunc(text, unicode.IsSpace) &&
+		(strings.ContainsAny(text, "._/") || !strings.ContainsFunc(text, unicode.IsUpper))) {
 		return "looks like a list"
 	}
 	return ""

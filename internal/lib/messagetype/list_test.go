@@ -16,7 +16,8 @@ func TestProblem(t *testing.T) {
 		{[]string{"a.b a.c", "a.b,a.c", "a/b; a/*", "a.b\na.c", "a.{b,c}", "a.(b|c)", "a.{b", "c}"}, true, true},
 	} {
 		for _, text := range c.types {
-			problem, list := messagetype.Problem(text), messagetype.IsList(text)
+			problem := messagetype.Problem(text)
+			list := messagetype.IsList(text)
 			if (problem != "") != c.problem || list != c.list {
 				t.Errorf("%q: Problem = %q and IsList = %t, want %t and %t", text, problem, list, c.problem, c.list)
 			}

@@ -11,7 +11,8 @@ type Respelling struct{ Received, Meant string }
 // Respellings returns, by subscribed type, what Respell finds among the received types, in their order. It compares
 // only the pairs that have a variant in common, so its work grows with the sum of the two lists.
 func Respellings(subscribed, received []string) map[string][]Respelling {
-	whole, prefixes := variantIndex{}, variantIndex{}
+	whole := variantIndex{}
+	prefixes := variantIndex{}
 	for _, text := range slices.Compact(slices.Sorted(slices.Values(subscribed))) {
 		if prefix, isGlob := strings.CutSuffix(text, "*"); isGlob && prefix != "" {
 			prefixes.add(letters(prefix), text)

@@ -21,7 +21,8 @@ func TestRespellingsFindsWhatRespellDoes(t *testing.T) {
 		received = append(received, word()+pick(".", "/", "_", "")+word()+pick("", ".paid"))
 		subscribed = append(subscribed, word()+pick(".", "/", "_", "")+pick(word(), word()+".*", "*"))
 	}
-	all, found := messagetype.Respellings(subscribed, received), 0
+	all := messagetype.Respellings(subscribed, received)
+	found := 0
 	for _, text := range subscribed {
 		var want []messagetype.Respelling
 		for _, other := range received {
@@ -29,7 +30,8 @@ func TestRespellingsFindsWhatRespellDoes(t *testing.T) {
 				want = append(want, messagetype.Respelling{Received: other, Meant: meant})
 			}
 		}
-		if found += len(want); !slices.Equal(all[text], want) {
+		found += len(want)
+		if !slices.Equal(all[text], want) {
 			t.Errorf("the respellings of %q are %v, want %v", text, all[text], want)
 		}
 	}

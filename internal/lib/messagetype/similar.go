@@ -27,7 +27,8 @@ func Respell(subscribed, received string) (string, bool) {
 		return received, nearlyEqual(subscribed, received)
 	}
 	separator := prefix[len(prefix)-1:]
-	parts, n := strings.SplitAfter(received, separator), strings.Count(prefix, separator)
+	parts := strings.SplitAfter(received, separator)
+	n := strings.Count(prefix, separator)
 	if !strings.Contains(separators, separator) || len(parts) <= n {
 		return "", false
 	}
@@ -37,7 +38,8 @@ func Respell(subscribed, received string) (string, bool) {
 
 // nearlyEqual reports whether two types differ only in letter case, in separators, and in the spelling of one word.
 func nearlyEqual(a, b string) bool {
-	lettersA, lettersB := letters(a), letters(b)
+	lettersA := letters(a)
+	lettersB := letters(b)
 	if a == b || len(lettersA) > len(lettersB)+1 || len(lettersB) > len(lettersA)+1 ||
 		editdistance.Between(lettersA, lettersB) > 1 || !plainType.MatchString(a) || !plainType.MatchString(b) {
 		return false
@@ -45,7 +47,8 @@ func nearlyEqual(a, b string) bool {
 	if lettersA == lettersB {
 		return true
 	}
-	wordsA, wordsB := word.FindAllString(a, -1), word.FindAllString(b, -1)
+	wordsA := word.FindAllString(a, -1)
+	wordsB := word.FindAllString(b, -1)
 	if len(wordsA) != len(wordsB) {
 		return false
 	}
@@ -85,6 +88,7 @@ func sameWord(short, long string) bool {
 		return swapped || pair == "sz" || pair == "zs"
 	}
 	extra := long[at : at+1]
-	doubled, isEnding := long[at] == long[at-1], at == len(short) && strings.Contains("sd", extra)
+	doubled := long[at] == long[at-1]
+	isEnding := at == len(short) && strings.Contains("sd", extra)
 	return doubled || isEnding || strings.Contains("aeiou", extra)
 }

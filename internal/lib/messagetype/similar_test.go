@@ -43,7 +43,7 @@ func TestRespell(t *testing.T) {
 	} {
 		for _, pair := range pairs {
 			for i := range pair {
-				if meant, got := messagetype.Respell(pair[i], pair[1-i]); got != want || got && meant != pair[1-i] {
+				if meant, got := messagetype.Respell(pair[i], pair[1-i]); got != want || (got && meant != pair[1-i]) {
 					t.Errorf("Respell(%q, %q) = %q, %v, want %v", pair[i], pair[1-i], meant, got, want)
 				}
 			}
@@ -56,7 +56,7 @@ func TestRespellGlob(t *testing.T) {
 	for received, want := range map[string]bool{
 		"invoice.paid": true, "invoice.line.added": true, "invoice": false, "invoices_item.paid": false,
 	} {
-		if meant, got := messagetype.Respell("invoices.*", received); got != want || got && meant != "invoice.*" {
+		if meant, got := messagetype.Respell("invoices.*", received); got != want || (got && meant != "invoice.*") {
 			t.Errorf("Respell(invoices.*, %q) = %q, %v, want %v", received, meant, got, want)
 		}
 	}

@@ -21,7 +21,7 @@ func TestParse(t *testing.T) {
 		"":                     "",
 	} {
 		got, err := network.Parse(text)
-		if (err == nil) != (want != "") || err == nil && got.String() != want {
+		if (err == nil) != (want != "") || (err == nil && got.String() != want) {
 			t.Errorf("Parse(%q) = %v, %v, want %q", text, got, err, want)
 		}
 	}

@@ -25,7 +25,7 @@ type Person struct {
 // In reports whether the configured claim contains the group.
 func (p Person) In(group string) bool {
 	return slices.ContainsFunc(p.groups, func(value string) bool {
-		return value == group || p.addresses && strings.Contains(value, "@") && lower(value) == lower(group)
+		return value == group || (p.addresses && strings.Contains(value, "@") && lower(value) == lower(group))
 	})
 }
 
@@ -130,8 +130,8 @@ func (s statements) name(subject string) string {
 		name, _ := s.first(claim).(string)
 		// With self-registration, the username may be the unverified address, or imitate another address.
 		doubted := slices.ContainsFunc(s.sets, func(c claims) bool {
-			return c.flag("email_verified") == "false" && strings.Contains(name, "@") ||
-				c.flag("xms_edov") == "false" && lower(name) == lower(c.text("email"))
+			return (c.flag("email_verified") == "false" && strings.Contains(name, "@")) ||
+				(c.flag("xms_edov") == "false" && lower(name) == lower(c.text("email")))
 		})
 		if name != "" && !doubted {
 			return name

@@ -55,7 +55,8 @@ func (p *Provider) discover(ctx context.Context) (*oidc.Provider, *oauth2.Config
 		if err != nil {
 			return nil, nil, fmt.Errorf("fetch the OpenID provider's configuration: %w", err)
 		}
-		p.found, p.at = found, time.Now()
+		p.found = found
+		p.at = time.Now()
 	}
 	return p.found, &oauth2.Config{
 		ClientID: p.cfg.ClientID, ClientSecret: p.cfg.ClientSecret, Endpoint: p.found.Endpoint(),
@@ -69,7 +70,9 @@ func (p *Provider) Begin(ctx context.Context) (address, kept string, err error) 
 	if err != nil {
 		return "", "", err
 	}
-	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
+	state := rand.Text()
+	nonce := rand.Text()
+	verifier := oauth2.GenerateVerifier()
 	address = flow.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier))
 	return address, state + "." + nonce + "." + verifier, nil
 }

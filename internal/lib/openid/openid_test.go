@@ -115,7 +115,7 @@ func TestRefusedTokens(t *testing.T) {
 		{"userinfo fails and is needed", nil, nil, `the claim "groups" is missing`},
 	} {
 		_, err := (&mockProvider{idToken: test.idToken, userinfo: test.userinfo}).signIn(t, "groups")
-		if (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
+		if (err == nil) != (test.want == "") || (err != nil && !strings.Contains(err.Error(), test.want)) {
 			t.Errorf("%s: Finish = %v, want %q", test.name, err, test.want)
 		}
 	}

@@ -44,7 +44,8 @@ func (p *Provider) redact(err error, others ...string) error {
 			}
 		}
 	}
-	words, at := strings.Split(text, " "), 0
+	words := strings.Split(text, " ")
+	at := 0
 	for i, word := range words {
 		if slices.Contains(hidden[at:at+len(word)], true) {
 			words[i] = "***"

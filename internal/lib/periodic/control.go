@@ -35,7 +35,8 @@ func (c *Control) RunNow(ctx context.Context, name string) error {
 	if !ok {
 		return ErrNotRunning
 	}
-	t, result := found.(*trigger), make(chan error, 1)
+	t := found.(*trigger)
+	result := make(chan error, 1)
 	select {
 	case t.requests <- result:
 	case <-t.stopped:
@@ -66,7 +67,8 @@ func newTrigger(ctx context.Context, name string) *trigger {
 		c = DefaultControl
 	}
 	if c != nil {
-		t.onDemand, t.delay = slices.Contains(c.OnDemand, name), c.Delays[name]
+		t.onDemand = slices.Contains(c.OnDemand, name)
+		t.delay = c.Delays[name]
 		c.triggers.Store(name, t)
 	}
 	return t

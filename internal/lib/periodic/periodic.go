@@ -66,7 +66,8 @@ func Lead(ctx context.Context, log zerolog.Logger, leading func() bool, reset fu
 	for await(true) {
 		stop := Start(ctx, log, tasks...)
 		await(false)
-		if stop(); reset != nil {
+		stop()
+		if reset != nil {
 			reset()
 		}
 	}
@@ -86,7 +87,9 @@ func (t *Task) repeat(ctx context.Context, log zerolog.Logger) {
 		work = context.WithoutCancel(work)
 		defer func() { _, _ = t.once(work) }()
 	}
-	retry, loggedAt, logged := firstRetry, time.Time{}, false
+	retry := firstRetry
+	loggedAt := time.Time{}
+	logged := false
 	limit := cmp.Or(t.Timeout, max(t.Every, longestRun)) + time.Minute
 	trigger := newTrigger(ctx, t.Name)
 	for pause := t.Delay + trigger.delay; ; {
@@ -114,9 +117,11 @@ func (t *Task) repeat(ctx context.Context, log zerolog.Logger) {
 		}
 		if time.Since(loggedAt) >= logEvery {
 			log.Warn().Str("task", t.Name).Err(err).Msg("a background task has failed; retrying")
-			loggedAt, logged = time.Now(), true
+			loggedAt = time.Now()
+			logged = true
 		}
-		pause, retry = min(pause, retry), min(2*retry, lastRetry)
+		pause = min(pause, retry)
+		retry = min(2*retry, lastRetry)
 	}
 }
 

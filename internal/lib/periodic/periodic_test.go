@@ -64,7 +64,8 @@ func TestFailures(t *testing.T) {
 		started, results := time.Now(), periodic.NewResults(time.Now)
 		stop := periodic.Start(results.Attach(t.Context()), zerolog.New(&log), periodic.Task{Name: "hangs", Do: hang},
 			periodic.Task{Name: "hourly", Every: time.Hour, Do: func(context.Context) error {
-				if runs = append(runs, time.Since(started).Seconds()); len(runs) <= 3 {
+				runs = append(runs, time.Since(started).Seconds())
+				if len(runs) <= 3 {
 					return errors.New("broken")
 				}
 				return nil
@@ -113,7 +114,8 @@ func TestFlush(t *testing.T) {
 		}
 		stop := periodic.Start(t.Context(), zerolog.Nop(), periodic.Task{Every: time.Hour, Flush: true, Do: flush})
 		time.Sleep(time.Millisecond)
-		if stop(); !slices.Equal(completed, []bool{true, true}) {
+		stop()
+		if !slices.Equal(completed, []bool{true, true}) {
 			t.Errorf("completed = %v, want the run in flight and a last one", completed)
 		}
 	})
@@ -122,7 +124,8 @@ func TestFlush(t *testing.T) {
 func TestARunThatHangsIsFailing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		results, began := periodic.NewResults(time.Now), time.Now()
+		results := periodic.NewResults(time.Now)
+		began := time.Now()
 		defer periodic.Start(results.Attach(t.Context()), zerolog.Nop(), periodic.Task{Name: "export", Do: hang})()
 		time.Sleep(62 * time.Minute) // of the bubble's clock
 		if got := results.Tasks()["export"]; !got.FailingSince.Equal(began) {

@@ -54,7 +54,8 @@ func (r *Results) record(name string, err error) {
 	defer r.mu.Unlock()
 	t, now := r.tasks[name], r.clock().UTC().Truncate(time.Second)
 	if err == nil {
-		t.SucceededAt, t.FailingSince = now, time.Time{}
+		t.SucceededAt = now
+		t.FailingSince = time.Time{}
 	} else if !errors.Is(err, ErrSkipped) {
 		t.FailedAt, t.FailingSince, t.Error = now, cmp.Or(t.FailingSince, now), err.Error()
 	}

@@ -13,7 +13,8 @@ import (
 func TestEveryUseFreesItsSlot(t *testing.T) {
 	pool, drop := exampledb.Open()
 	defer drop()
-	ctx, share := t.Context(), poolshare.New(pool).Limited(1)
+	ctx := t.Context()
+	share := poolshare.New(pool).Limited(1)
 	canceled, cancel := context.WithCancel(ctx)
 	cancel()
 	var n int
@@ -47,7 +48,8 @@ func TestEveryUseFreesItsSlot(t *testing.T) {
 	} {
 		for _, sql := range []string{"SELECT 1", "SELECT 'no number'", "SELECT 1 / (random() * 0)", "no statement"} {
 			for _, ctx := range []context.Context{ctx, canceled} {
-				if use(ctx, sql); share.InUse() > 0 {
+				use(ctx, sql)
+				if share.InUse() > 0 {
 					t.Fatalf("%s keeps its slot after %q; its context: %v", name, sql, ctx.Err())
 				}
 			}

@@ -15,15 +15,19 @@ import (
 func TestAFullShareLeavesTheOthersAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		whole := poolshare.New(nil)
-		full, other := whole.Limited(1), whole.Limited(1)
-		leave, entered := full.Enter(t.Context()), false
+		full := whole.Limited(1)
+		other := whole.Limited(1)
+		leave := full.Enter(t.Context())
+		entered := false
 		go func() { full.Enter(t.Context())(); entered = true }()
 		other.Enter(t.Context())()
-		if synctest.Wait(); entered {
+		synctest.Wait()
+		if entered {
 			t.Error("a share of one has two users")
 		}
 		leave()
-		if synctest.Wait(); !entered {
+		synctest.Wait()
+		if !entered {
 			t.Error("the second user still waits")
 		}
 	})
@@ -34,7 +38,9 @@ func TestTasksTakeTurns(t *testing.T) {
 		time.Millisecond: time.Millisecond, time.Hour: poolshare.LongestTurn,
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			share, began, waits := poolshare.New(nil), time.Now(), make(chan time.Duration)
+			share := poolshare.New(nil)
+			began := time.Now()
+			waits := make(chan time.Duration)
 			task := periodic.Task{Every: 24 * time.Hour, Do: func(ctx context.Context) error {
 				defer share.Enter(ctx)()
 				waits <- time.Since(began)
@@ -43,7 +49,8 @@ func TestTasksTakeTurns(t *testing.T) {
 			}}
 			defer periodic.Start(t.Context(), zerolog.Nop(), task, task)()
 			<-waits
-			if share.Enter(t.Context())(); time.Since(began) > 0 {
+			share.Enter(t.Context())()
+			if time.Since(began) > 0 {
 				t.Error("a request waits for a task")
 			}
 			if got := <-waits; got != want {

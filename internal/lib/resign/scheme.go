@@ -43,7 +43,7 @@ type Scheme struct {
 // after an outage of hours.
 func (s Scheme) CheckFails() bool {
 	expiresSoon := s.Lifetime > 0 && s.Lifetime < 24*time.Hour
-	return s.Kind == Token || s.Kind == PrivateKey && (s.Splits || expiresSoon)
+	return s.Kind == Token || (s.Kind == PrivateKey && (s.Splits || expiresSoon))
 }
 
 // String says what a handler with as_provider gets, and whether the provider's own signature expires.

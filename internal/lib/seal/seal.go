@@ -61,7 +61,8 @@ type key struct {
 // an entry by its position, because a mistyped id may be a key. A line break can replace a comma.
 func Parse(text string) (*Keyring, error) {
 	ring := &Keyring{}
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return ring, nil
 	}
 	for i, entry := range strings.Split(nextLine.ReplaceAllString(text, ",$1"), ",") {

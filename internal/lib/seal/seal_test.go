@@ -28,7 +28,8 @@ func newEntry(t *testing.T, id string) string {
 }
 
 func TestSealedTextOpensOnlyWhereItWasSealed(t *testing.T) {
-	one, two := newEntry(t, "one"), newEntry(t, "two")
+	one := newEntry(t, "one")
+	two := newEntry(t, "two")
 	sealed, err := newRing(t, one).Seal("the text", "source secret/shop")
 	if err != nil {
 		t.Fatal(err)
@@ -65,7 +66,7 @@ func TestSealedTextOpensOnlyWhereItWasSealed(t *testing.T) {
 			if !errors.Is(err, c.want) {
 				t.Fatalf("Open = %v, want %v", err, c.want)
 			}
-			if err == nil && text != "the text" || err != nil && text != "" {
+			if (err == nil && text != "the text") || (err != nil && text != "") {
 				t.Errorf("Open = %q", text)
 			}
 		})
@@ -91,7 +92,8 @@ func TestParseRefusesWithoutRepeatingTheKey(t *testing.T) {
 }
 
 func TestCurrent(t *testing.T) {
-	one, two := newEntry(t, "one"), newEntry(t, "two")
+	one := newEntry(t, "one")
+	two := newEntry(t, "two")
 	sealed, err := newRing(t, one).Seal("text", "")
 	if err != nil {
 		t.Fatal(err)

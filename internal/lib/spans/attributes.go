@@ -37,7 +37,8 @@ func Server(address string, defaultPort int) []attribute.KeyValue {
 	u := url.URL{Host: address}
 	all := []attribute.KeyValue{semconv.ServerAddress(u.Hostname())}
 	port, _ := strconv.Atoi(u.Port())
-	if port = cmp.Or(port, defaultPort); port != 0 {
+	port = cmp.Or(port, defaultPort)
+	if port != 0 {
 		all = append(all, semconv.ServerPort(port))
 	}
 	return all
@@ -60,7 +61,8 @@ func Queue(scheme string, hosts []string, path string, query url.Values) Destina
 		Name:    cmp.Or(query.Get("topic"), query.Get("queue"), query.Get("stream"), query.Get("subject")),
 		Address: hosts[0],
 	}
-	if d.System, _, _ = strings.Cut(scheme, "+"); strings.HasPrefix(scheme, "amqp") {
+	d.System, _, _ = strings.Cut(scheme, "+")
+	if strings.HasPrefix(scheme, "amqp") {
 		d.System = "rabbitmq"
 		d.Name = cmp.Or(d.Name, strings.Trim(query.Get("exchange")+":"+query.Get("routing_key"), ":"), "amq.default")
 	}

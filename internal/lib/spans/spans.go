@@ -66,7 +66,8 @@ func Sender(headers iter.Seq2[string, string]) trace.SpanContext {
 
 // Traceparent returns the value of the traceparent header that names the span.
 func Traceparent(span trace.Span) string {
-	c, flags := span.SpanContext(), "-00"
+	c := span.SpanContext()
+	flags := "-00"
 	if c.IsSampled() {
 		flags = "-01"
 	}

@@ -41,7 +41,8 @@ func Clean(escaped string) (path string, ok bool) {
 	if len(segments) == 0 {
 		return "", true
 	}
-	if path = "/" + strings.Join(segments, "/"); strings.HasSuffix(escaped, "/") {
+	path = "/" + strings.Join(segments, "/")
+	if strings.HasSuffix(escaped, "/") {
 		path += "/"
 	}
 	if len(path) > maxBytes {
@@ -62,12 +63,13 @@ func escape(text, sent string) string {
 	escaped := make([]byte, 0, len(sent))
 	for _, c := range []byte(text) {
 		bare := sent[0] != '%'
-		if strings.IndexByte(unreserved, c) >= 0 || bare && strings.IndexByte(delimiters, c) >= 0 {
+		if strings.IndexByte(unreserved, c) >= 0 || (bare && strings.IndexByte(delimiters, c) >= 0) {
 			escaped = append(escaped, c)
 		} else {
 			escaped = fmt.Appendf(escaped, "%%%02X", c)
 		}
-		if sent = sent[1:]; !bare {
+		sent = sent[1:]
+		if !bare {
 			sent = sent[2:]
 		}
 	}

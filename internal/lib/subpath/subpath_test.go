@@ -10,7 +10,8 @@ import (
 
 func TestClean(t *testing.T) {
 	t.Parallel()
-	deepest, longest := strings.Repeat("/a", 8), "/"+strings.Repeat("a", 511)
+	deepest := strings.Repeat("/a", 8)
+	longest := "/" + strings.Repeat("a", 511)
 	for sent, want := range map[string]string{
 		"": "", "//": "", "P1": "/P1", "/refund/R-1_a.b~/": "/refund/R-1_a.b~/", "//a//b": "/a/b", "/%7Ea": "/~a",
 		deepest: deepest, longest: longest,
@@ -50,7 +51,8 @@ func TestAppend(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if subpath.Append(u, c[1]); u.String() != c[2] {
+		subpath.Append(u, c[1])
+		if u.String() != c[2] {
 			t.Errorf("%s with %q is %s, want %s", c[0], c[1], u, c[2])
 		}
 	}

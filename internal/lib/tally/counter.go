@@ -82,7 +82,8 @@ func join(earlier, later Tally, taken Taken) Tally {
 	if earlier.Total == 0 {
 		return later
 	}
-	later.Total, later.First = earlier.Total+later.Total, earlier.First
+	later.Total = earlier.Total + later.Total
+	later.First = earlier.First
 	if taken.Last.Before(earlier.Last) {
 		later.InARow += earlier.InARow
 	}

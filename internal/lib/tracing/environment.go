@@ -112,7 +112,8 @@ func (e *environment) pairs(name string) (pairs [][2]string) {
 	for i, entry := range strings.Split(variable(name), ",") {
 		key, value, found := strings.Cut(entry, "=")
 		value, err := url.PathUnescape(strings.TrimSpace(value))
-		if key = strings.TrimSpace(key); !found || key == "" || err != nil {
+		key = strings.TrimSpace(key)
+		if !found || key == "" || err != nil {
 			e.wrong(name, "must be a list such as a=1,b=2 with percent-encoded values, but entry %d is not", i+1)
 			continue
 		}
@@ -124,12 +125,13 @@ func (e *environment) pairs(name string) (pairs [][2]string) {
 func (e *environment) readEndpoint() {
 	e.protocol = e.choice(exporterVariable("PROTOCOL"), "http/protobuf", "http/json", grpcName)
 	e.gzip = e.choice(exporterVariable("COMPRESSION"), "none", "gzip") == "gzip"
-	name, usual := exporterVariable("ENDPOINT"), "http://localhost:4318"
+	name := exporterVariable("ENDPOINT")
+	usual := "http://localhost:4318"
 	if e.protocol == grpcName {
 		usual = "http://localhost:4317"
 	}
 	u, err := url.Parse(cmp.Or(variable(name), usual))
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || !validPort(u.Port()) {
+	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" || !validPort(u.Port()) {
 		e.wrong(name, "must be an http or https URL with a host, such as %s", usual)
 		return
 	}
@@ -141,7 +143,8 @@ func (e *environment) readEndpoint() {
 	if own := strings.Trim(strings.TrimSuffix(u.EscapedPath(), tracesPath), "/"); own != "" {
 		e.secrets = append(e.secrets, own)
 	}
-	if e.endpoint = u; name == commonPrefix+"ENDPOINT" && e.protocol != grpcName {
+	e.endpoint = u
+	if name == commonPrefix+"ENDPOINT" && e.protocol != grpcName {
 		e.endpoint = u.JoinPath(tracesPath)
 	}
 }

@@ -23,7 +23,8 @@ const jsonType, protobufType = "application/json", "application/x-protobuf"
 func (p httpProtocol) encode(e *environment, spans *otlp.TracesData, header http.Header) (string, []byte, error) {
 	contentType, marshal := protobufType, proto.Marshal
 	if p.json {
-		contentType, marshal = jsonType, protojson.MarshalOptions{UseEnumNumbers: true}.Marshal
+		contentType = jsonType
+		marshal = protojson.MarshalOptions{UseEnumNumbers: true}.Marshal
 		makeIDsHex(spans)
 	}
 	header.Set("Content-Type", contentType)

@@ -160,7 +160,8 @@ func TestGRPC(t *testing.T) {
 			tracing, log := open(t)
 			record(t, tracing, 5)
 			tracing.Close(patience)
-			if wantCounts(t, tracing, tt.counts); !strings.Contains(log.String(), tt.logs) {
+			wantCounts(t, tracing, tt.counts)
+			if !strings.Contains(log.String(), tt.logs) {
 				t.Errorf("the log lacks %q:\n%s", tt.logs, log)
 			}
 		})

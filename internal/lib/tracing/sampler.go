@@ -31,7 +31,8 @@ func newSampler(name string, ratio float64) sdk.Sampler {
 }
 
 func (s sampler) ShouldSample(p sdk.SamplingParameters) sdk.SamplingResult {
-	parent, origin := trace.SpanContextFromContext(p.ParentContext), spans.OriginOf(p.ParentContext)
+	parent := trace.SpanContextFromContext(p.ParentContext)
+	origin := spans.OriginOf(p.ParentContext)
 	switch {
 	case !parent.IsValid():
 		return s.root.ShouldSample(p)

@@ -255,7 +255,8 @@ func TestASlowReplayOfAPart(t *testing.T) {
 			for range test.steps {
 				l.step(job)
 			}
-			if l.want("note [3]"); l.ReadJob(t, job).Status != inbox.JobRunning {
+			l.want("note [3]")
+			if l.ReadJob(t, job).Status != inbox.JobRunning {
 				t.Error("the job has ended too early for this test")
 			}
 		})
@@ -356,7 +357,8 @@ func TestALargeReplay(t *testing.T) {
 		l.acceptAll()
 		resent = append(resent, messages...)
 	}
-	if slices.Sort(resent); len(resent) != objects+1 || len(slices.Compact(resent)) != objects+1 {
+	slices.Sort(resent)
+	if len(resent) != objects+1 || len(slices.Compact(resent)) != objects+1 {
 		t.Errorf("three repairs have sent %d messages, want one for each of %d objects", len(resent), objects+1)
 	}
 }

@@ -98,7 +98,8 @@ func (f *Fake) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	f.mu.Lock()
 	f.shown = append(f.shown, read.Shown)
-	if delete(f.open, read.Key); read.Action == "trigger" {
+	delete(f.open, read.Key)
+	if read.Action == "trigger" {
 		f.open[read.Key] = true
 	}
 	f.mu.Unlock()
@@ -109,7 +110,8 @@ func (f *Fake) nextInterceptor() (next func(http.ResponseWriter, *http.Request) 
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.intercept) > 0 {
-		next, f.intercept = f.intercept[0], f.intercept[1:]
+		next = f.intercept[0]
+		f.intercept = f.intercept[1:]
 	}
 	return next
 }

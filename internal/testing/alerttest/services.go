@@ -230,7 +230,9 @@ func readPagerDuty(r *reader, request *http.Request, body []byte) {
 	r.require(event.RoutingKey == Secret, "Invalid routing key")
 	r.length("dedup_key", event.Key, 1, 255)
 	payload := event.Payload
-	r.Action, r.Key, r.Severity = event.Action, event.Key, payload.Severity
+	r.Action = event.Action
+	r.Key = event.Key
+	r.Severity = payload.Severity
 	if event.Action == "resolve" {
 		return
 	}

@@ -77,7 +77,8 @@ func badQueries(parameters openapi3.Parameters) []Bad {
 		with[name] = values
 		list = append(list, Bad{Name: name + " " + what, Query: with.Encode(), Field: name, Statuses: statuses})
 	}
-	unreadable, wrong := []int{http.StatusBadRequest}, []int{http.StatusUnprocessableEntity}
+	unreadable := []int{http.StatusBadRequest}
+	wrong := []int{http.StatusUnprocessableEntity}
 	add("is no parameter", "no_such_parameter", unreadable, "1")
 	list = append(list, Bad{Name: "a query that is none", Query: "a=%zz", Statuses: unreadable})
 	for _, p := range query {

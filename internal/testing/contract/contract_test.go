@@ -121,7 +121,7 @@ func TestTransport(t *testing.T) {
 		if err != nil || string(got) != test.text || seen != (contract.Exchange{Operation: "PutBook", Status: test.status}) {
 			t.Errorf("%s: the caller got %q, %v; the exchange is %+v", test.name, got, err, seen)
 		}
-		if (found == nil) != (test.want == "") || found != nil && !strings.Contains(found.Error(), test.want) {
+		if (found == nil) != (test.want == "") || (found != nil && !strings.Contains(found.Error(), test.want)) {
 			t.Errorf("%s: reported %v, want %q", test.name, found, test.want)
 		}
 	}

@@ -26,7 +26,8 @@ type call struct {
 func (c *call) answer() {
 	if len(c.failures) > 0 {
 		failure := c.failures[0]
-		if c.failures = c.failures[1:]; failure.retryAfter != "" {
+		c.failures = c.failures[1:]
+		if failure.retryAfter != "" {
 			c.header.Set("Retry-After", failure.retryAfter)
 		}
 		c.fail(failure.status, "the test asked for this failure")
@@ -132,8 +133,10 @@ func (c *call) numberOf(id, prefix string) int {
 
 // url returns the URL of the request, with one parameter changed.
 func (c *call) url(parameter, value string) string {
-	query, scheme := c.r.URL.Query(), c.r.URL.Scheme
-	if query.Set(parameter, value); scheme == "" {
+	query := c.r.URL.Query()
+	scheme := c.r.URL.Scheme
+	query.Set(parameter, value)
+	if scheme == "" {
 		scheme = "http"
 	}
 	return scheme + "://" + c.r.Host + c.r.URL.Path + "?" + query.Encode()
@@ -178,7 +181,8 @@ func (c *call) newest(s span, limit int, item func(int) string) page {
 func (c *call) take(first, direction, available, limit int, item func(int) string) page {
 	n := max(min(available, limit), 0)
 	if c.emptyPage && n > 0 && c.status == http.StatusOK {
-		c.emptyPage, n = false, 0
+		c.emptyPage = false
+		n = 0
 	}
 	items := make([]string, n)
 	for i := range items {

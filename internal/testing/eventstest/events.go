@@ -80,7 +80,8 @@ func (f *Fake) time(i int) time.Time {
 
 // sentBody returns the body of an event's webhook.
 func (f *Fake) sentBody(i int) string {
-	at, r := f.time(i), f.runOf(i)
+	at := f.time(i)
+	r := f.runOf(i)
 	if f.vendor.signsBody {
 		signed, err := f.verifier.Sign(providers.Draft{MessageID: serial(i), MessageType: r.messageType, Now: at})
 		if err != nil {
@@ -109,7 +110,8 @@ func (f *Fake) Webhook(i int, sourceURL string) *providers.Request {
 	f.check(err)
 	draft := providers.Draft{Path: parsed.Path, URL: sourceURL, MessageID: serial(i), Now: time.Now()}
 	f.locked(func() {
-		if draft.MessageType = f.runOf(i).messageType; f.vendor.signsBody {
+		draft.MessageType = f.runOf(i).messageType
+		if f.vendor.signsBody {
 			draft.Now = f.time(i)
 		} else {
 			draft.Body = []byte(f.sentBody(i))

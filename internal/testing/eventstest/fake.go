@@ -209,7 +209,10 @@ func (f *Fake) Requests() (n int) {
 // ServeHTTP answers as the vendor's API does.
 func (f *Fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var before func(*http.Request)
-	f.locked(func() { f.requests, before = f.requests+1, f.onRequest })
+	f.locked(func() {
+		f.requests = f.requests + 1
+		before = f.onRequest
+	})
 	if before != nil {
 		before(r)
 	}

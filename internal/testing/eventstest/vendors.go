@@ -117,7 +117,8 @@ func hasPayPalToken(c *call) bool {
 // or the form of the links. PayPal's links may name another host of PayPal than the request did.
 func paypal(c *call) {
 	if c.r.URL.Path == "/v1/oauth2/token" {
-		if c.expect("POST /v1/oauth2/token"); c.r.PostFormValue("grant_type") != "client_credentials" {
+		c.expect("POST /v1/oauth2/token")
+		if c.r.PostFormValue("grant_type") != "client_credentials" {
 			c.fail(http.StatusBadRequest, "unsupported_grant_type")
 		}
 		c.reply(`{"access_token":%q,"token_type":"Bearer","expires_in":32400}`, c.accessToken())
@@ -199,7 +200,8 @@ func chargebee(c *call) {
 	p := c.oldest(s, c.limit(c.number(c.query.Get("limit"), 10), 100), func(i int) string {
 		return `{"event":` + c.listedBody(i) + "}"
 	})
-	if c.reply(`{"list":%s}`, p.items); p.more {
+	c.reply(`{"list":%s}`, p.items)
+	if p.more {
 		c.reply(`{"list":%s,"next_offset":%s}`, p.items, quote(c.cursor(p)))
 	}
 }
@@ -263,7 +265,8 @@ func polar(c *call) {
 	if c.query.Get("endpoint_id") != polarEndpoint {
 		s = span{}
 	}
-	limit, total := c.limit(min(c.number(c.query.Get("limit"), 10), 100), 100), attempts*max(s.hi-s.lo, 0)
+	limit := c.limit(min(c.number(c.query.Get("limit"), 10), 100), 100)
+	total := attempts * max(s.hi-s.lo, 0)
 	number := c.number(c.query.Get("page"), 1)
 	if number < 1 {
 		c.fail(http.StatusUnprocessableEntity, "page must be greater than 0")
@@ -301,7 +304,8 @@ func hasAppleToken(c *call) bool {
 func apple(c *call) {
 	c.expect("POST /inApps/v1/notifications/history", "paginationToken")
 	var request struct{ StartDate, EndDate int64 }
-	if c.decode(&request); request.StartDate >= request.EndDate || request.StartDate < 1e12 {
+	c.decode(&request)
+	if request.StartDate >= request.EndDate || request.StartDate < 1e12 {
 		c.fail(http.StatusBadRequest, "InvalidStartDateError")
 	}
 	s := c.strictlyBetween(time.UnixMilli(request.StartDate), time.UnixMilli(request.EndDate))
@@ -311,7 +315,8 @@ func apple(c *call) {
 	p := c.oldest(s, c.limit(20, 20), func(i int) string {
 		return `{"sendAttempts":[{"sendAttemptResult":"NO_RESPONSE"}],` + strings.TrimPrefix(c.listedBody(i), "{")
 	})
-	if c.reply(`{"notificationHistory":%s,"hasMore":false}`, p.items); p.more {
+	c.reply(`{"notificationHistory":%s,"hasMore":false}`, p.items)
+	if p.more {
 		c.reply(`{"notificationHistory":%s,"hasMore":true,"paginationToken":%s}`, p.items, quote(c.cursor(p)))
 	}
 }
@@ -380,7 +385,8 @@ func github(c *call) {
 	p := c.newest(s, c.limit(c.number(c.query.Get("per_page"), 30), 100), func(attempt int) string {
 		return "{" + summary(attempt) + "}"
 	})
-	if c.header.Set("Link", `<`+c.url("cursor", "")+`>; rel="prev"`); p.more {
+	c.header.Set("Link", `<`+c.url("cursor", "")+`>; rel="prev"`)
+	if p.more {
 		c.header.Set("Link", c.header.Get("Link")+`, <`+c.url("cursor", c.cursor(p))+`>; rel="next"`)
 	}
 	c.reply("%s", p.items)

@@ -87,7 +87,8 @@ func config(databaseURL string) gateway.Config {
 	cfg := gateway.Config{DatabaseURL: databaseURL, Log: zerolog.Nop()}
 	s := &cfg.Settings
 	must(kong.Must(s).Parse(nil)) // sets the defaults
-	s.Listen, s.AdminListen = "127.0.0.1:0", "127.0.0.1:0"
+	s.Listen = "127.0.0.1:0"
+	s.AdminListen = "127.0.0.1:0"
 	s.SecretKeys = "test:dGhlIHRlc3RzJyBrZXkgcHJvdGVjdHMgbm90aGluZy4="
 	s.DrainDelay = 0
 	s.CommitTimeout = time.Minute // a webhook is posted only once, however busy the machine is

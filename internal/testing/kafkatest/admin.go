@@ -115,7 +115,8 @@ func (b *Broker) DeleteTopic(t testing.TB, name string) {
 func (b *Broker) CreateUser(t testing.TB) string {
 	t.Helper()
 	const iterations = 4096 // Kafka's minimum
-	name, salt := Name("user"), []byte(rand.Text())
+	name := Name("user")
+	salt := []byte(rand.Text())
 	for i, digest := range []func() hash.Hash{sha256.New, sha512.New} { // Kafka numbers them from 1
 		salted, err := pbkdf2.Key(digest, Password, salt, iterations, digest().Size())
 		check(t, err)
@@ -189,7 +190,8 @@ func (b *Broker) AwaitAssignment(t testing.TB, group string, want ...int) {
 				got[i] += len(topic.Partitions)
 			}
 		}
-		if slices.Sort(got); !slices.Equal(got, want) {
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
 			return fmt.Errorf("the members have %v partitions, want %v", got, want)
 		}
 		return nil

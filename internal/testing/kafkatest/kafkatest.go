@@ -116,7 +116,8 @@ func temporaryFolder() (dir string, inUse *os.File, err error) {
 		return "", nil, err
 	}
 	cleaner := exec.Command("/bin/sh", "-c", `cat >/dev/null; rm -rf "$1"`, "kafkatest", dir)
-	cleaner.Stdin, cleaner.SysProcAttr = input, &syscall.SysProcAttr{Setsid: true}
+	cleaner.Stdin = input
+	cleaner.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	return dir, inUse, errors.Join(cleaner.Start(), input.Close())
 }
 

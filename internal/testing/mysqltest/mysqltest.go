@@ -106,8 +106,12 @@ type running struct {
 
 func (r *running) config(database string) *mysql.Config {
 	cfg := mysql.NewConfig()
-	cfg.User, cfg.Net, cfg.Addr, cfg.DBName = "root", "unix", r.socket, database
-	cfg.ParseTime, cfg.Params = true, map[string]string{"time_zone": "'+00:00'"}
+	cfg.User = "root"
+	cfg.Net = "unix"
+	cfg.Addr = r.socket
+	cfg.DBName = database
+	cfg.ParseTime = true
+	cfg.Params = map[string]string{"time_zone": "'+00:00'"}
 	return cfg
 }
 
@@ -163,7 +167,8 @@ func start(tcp bool, install string, servers ...string) (*running, error) {
 			return nil, err
 		}
 	}
-	data, r := "--datadir="+filepath.Join(folder, "data"), &running{socket: filepath.Join(folder, "s")}
+	data := "--datadir=" + filepath.Join(folder, "data")
+	r := &running{socket: filepath.Join(folder, "s")}
 	certificate := r.socket + ".pem"
 	if err := writeCertificate(certificate); err != nil {
 		return nil, err
@@ -177,7 +182,9 @@ func start(tcp bool, install string, servers ...string) (*running, error) {
 		prepare = exec.Command(install, "--no-defaults", data, aio,
 			"--auth-root-authentication-method=normal", "--skip-test-db")
 	}
-	prepare.SysProcAttr, prepare.Dir, prepare.Env = attributes, folder, environment
+	prepare.SysProcAttr = attributes
+	prepare.Dir = folder
+	prepare.Env = environment
 	if out, err := prepare.CombinedOutput(); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w: %s", prepare, err, out), os.RemoveAll(folder))
 	}
@@ -194,7 +201,9 @@ func start(tcp bool, install string, servers ...string) (*running, error) {
 		noSync, noDoubleWrite, "--performance-schema=0",
 		"--loose-skip-mysqlx", // MySQL's second protocol has one socket for all servers
 		"--skip-log-bin", "--innodb-flush-log-at-trx-commit=0", "--ssl-cert="+certificate, "--ssl-key="+certificate)
-	server.SysProcAttr, server.Dir, server.Env = attributes, "/", environment
+	server.SysProcAttr = attributes
+	server.Dir = "/"
+	server.Env = environment
 	if _, err := server.StdinPipe(); err != nil { // stays open until this process exits
 		return nil, err
 	}

@@ -70,7 +70,8 @@ func (s *Server) Front(t testing.TB) *Front {
 		server.CloseClientConnections()
 		server.Close()
 	})
-	f.Endpoint, f.CutConnections = server.URL, server.CloseClientConnections
+	f.Endpoint = server.URL
+	f.CutConnections = server.CloseClientConnections
 	return f
 }
 

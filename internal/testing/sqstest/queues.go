@@ -66,7 +66,8 @@ func (s *Server) Put(t testing.TB, name string, messages ...Message) {
 				Id: new(rand.Text()), MessageBody: &m.Body, MessageAttributes: map[string]types.MessageAttributeValue{},
 			}
 			if m.Group != "" {
-				entry.MessageGroupId, entry.MessageDeduplicationId = &m.Group, entry.Id
+				entry.MessageGroupId = &m.Group
+				entry.MessageDeduplicationId = entry.Id
 			}
 			for key, value := range m.Attributes {
 				entry.MessageAttributes[key] = types.MessageAttributeValue{DataType: new("String"), StringValue: &value}
@@ -74,7 +75,8 @@ func (s *Server) Put(t testing.TB, name string, messages ...Message) {
 			in.Entries = append(in.Entries, entry)
 		}
 		out, err := s.SendMessageBatch(t.Context(), in)
-		if check(t, err); len(out.Failed) > 0 {
+		check(t, err)
+		if len(out.Failed) > 0 {
 			t.Fatalf("sqstest: a message has failed with %s", aws.ToString(out.Failed[0].Code))
 		}
 	}

@@ -109,7 +109,9 @@ func start(command func(port string) []string) (*Server, error) {
 	var log bytes.Buffer
 	process := exec.Command("/bin/sh", append([]string{"-c", untilInputEnds, "sqstest"}, command(port)...)...)
 	process.Env = append(os.Environ(), "AWS_EC2_METADATA_DISABLED=true")
-	process.Stdout, process.Stderr, process.SysProcAttr = &log, &log, &syscall.SysProcAttr{Setsid: true}
+	process.Stdout = &log
+	process.Stderr = &log
+	process.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if s.input, err = process.StdinPipe(); err != nil {
 		return nil, err
 	}

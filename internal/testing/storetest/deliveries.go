@@ -122,7 +122,8 @@ func (f *Fixture) FillHistory(t *testing.T) (other int64) {
 			f.MustRecord(t, Permanent(c))
 		case 3:
 			r := Failed(c)
-			r.Class, r.ResponseStatus = inbox.ClassTimeout, 0
+			r.Class = inbox.ClassTimeout
+			r.ResponseStatus = 0
 			f.MustRecord(t, r)
 		case 4:
 			f.MustRecord(t, Permanent(c))

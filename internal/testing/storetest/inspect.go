@@ -92,7 +92,8 @@ func (f *Fixture) Deliveries(t *testing.T, filter inbox.Filter, limit int) (list
 		if err != nil || len(page.Items) > limit || pages > 200 {
 			t.Fatalf("ListDeliveries(%+v) = %d items, %v, page %d", filter, len(page.Items), err, pages)
 		}
-		list, after = append(list, page.Items...), page.Next
+		list = append(list, page.Items...)
+		after = page.Next
 	}
 	return list
 }

@@ -40,7 +40,8 @@ func (r *ListenerReader) Want(t *testing.T, want ...string) {
 		for _, m := range page.Messages {
 			got = append(got, m.MessageID)
 		}
-		r.position, more = page.Next, page.More
+		r.position = page.Next
+		more = page.More
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the listener received %q, want %q", got, want)

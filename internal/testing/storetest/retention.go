@@ -98,7 +98,8 @@ func (f *Fixture) ExportOldestDay(t *testing.T) (day inbox.ExpiredDay, messages 
 			t.Fatal(err)
 		}
 		day.Keep = append(day.Keep, unfinished...)
-		if after = next; after == 0 {
+		after = next
+		if after == 0 {
 			return day, messages
 		}
 	}

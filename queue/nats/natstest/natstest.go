@@ -67,7 +67,8 @@ func Cluster(t testing.TB) []*Server {
 			t.Fatal(err)
 		}
 		servers[i] = New(t, func(o *server.Options) {
-			o.ServerName, o.Routes = "server-"+strconv.Itoa(i), options.Routes
+			o.ServerName = "server-" + strconv.Itoa(i)
+			o.Routes = options.Routes
 			o.Cluster = server.ClusterOpts{Name: "test", Host: "127.0.0.1", Port: port}
 		})
 	}
@@ -86,7 +87,7 @@ func (s *Server) Start(t testing.TB) {
 	if !s.server.ReadyForConnections(time.Minute) {
 		t.Fatal("the NATS server doesn't start")
 	}
-	if s.client != nil || s.options.Username == "" && s.options.Users == nil {
+	if s.client != nil || (s.options.Username == "" && s.options.Users == nil) {
 		return
 	}
 	s.client, err = nats.Connect("nats://"+s.Addr, nats.UserInfo(User, Password),

@@ -122,7 +122,8 @@ func start(program, path string) (*Server, error) {
 		return nil, err
 	}
 	clean := exec.Command("/bin/sh", "-c", cleaner, "rabbittest", dir)
-	clean.Stdin, clean.SysProcAttr = input, &syscall.SysProcAttr{Setsid: true}
+	clean.Stdin = input
+	clean.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := errors.Join(clean.Start(), input.Close()); err != nil {
 		return nil, err
 	}
@@ -188,7 +189,9 @@ disk_free_limit.absolute = 1MB
 // prepare gives a command the server's environment, and its own session and process group. Linux shares the processors
 // among sessions. Erlang's threads yield often, so they would starve in one session with busy processes.
 func (s *Server) prepare(cmd *exec.Cmd) {
-	cmd.Env, cmd.Dir, cmd.SysProcAttr = s.env, s.dir, &syscall.SysProcAttr{Setsid: true}
+	cmd.Env = s.env
+	cmd.Dir = s.dir
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 }
 
 // run starts a process that the cleaner will kill.

@@ -71,7 +71,8 @@ func run(system, program string) error {
 // linkedModules returns the modules of the program in a folder by their paths, without the program's own.
 func linkedModules(system, program string) (map[string]*module, error) {
 	env := exec.Command("go", "env", "GOVERSION", "GOROOT")
-	env.Dir, env.Stderr = program, os.Stderr
+	env.Dir = program
+	env.Stderr = os.Stderr
 	out, err := env.Output()
 	if err != nil {
 		return nil, err
@@ -97,7 +98,8 @@ func linkedModules(system, program string) (map[string]*module, error) {
 			if p.Module.Main {
 				continue
 			}
-			if path = p.Module.Path; modules[path] == nil {
+			path = p.Module.Path
+			if modules[path] == nil {
 				modules[path] = &module{version: p.Module.Version, root: p.Module.Dir}
 			}
 		}

@@ -126,7 +126,8 @@ func checkIDs(h *History) (found []Violation) {
 // A message that the handler has refused loses its place, if it is passed after the grace period of pass_rejected.
 func checkOrder(h *History) (found []Violation) {
 	newest := make(map[int]Attempt) // by key: the first attempt of the latest message
-	accepted, passed := make([]bool, len(h.Messages)), make([]bool, len(h.Messages))
+	accepted := make([]bool, len(h.Messages))
+	passed := make([]bool, len(h.Messages))
 	refused := make(map[int][]Attempt) // by key: the attempts of messages that aren't accepted yet
 	for _, a := range h.Attempts {
 		if !h.wasSent(a) {
@@ -149,7 +150,7 @@ func checkOrder(h *History) (found []Violation) {
 		case m.Acknowledged == 0: // the later message was not sent after a 200 for this one
 		case h.spooledAlone(m) && h.Messages[later.Message].Sent < m.Acknowledged+splitLimit:
 		case m.Spooled && h.waitedForStorage(h.Messages[later.Message]):
-		case !accepted[a.Message] || h.Synchronous && a.Fence >= later.Fence:
+		case !accepted[a.Message] || (h.Synchronous && a.Fence >= later.Fence):
 			found = append(found, violation(OutOfOrder, "key %d: %s arrived at %s, after %s at %s",
 				m.Key, h.describe(a.Message), seconds(a.At), h.describe(later.Message), seconds(later.At)))
 		}

@@ -46,7 +46,9 @@ func TestCheck(t *testing.T) {
 	drop := func(h *History, attempt int) { h.Attempts = slices.Delete(h.Attempts, attempt, attempt+1) }
 	repeat := func(h *History, attempt int, id string, fence int64) {
 		a := h.Attempts[attempt]
-		a.ID, a.Fence, a.At = id, fence, 30*s
+		a.ID = id
+		a.Fence = fence
+		a.At = 30 * s
 		h.Attempts = append(h.Attempts, a)
 	}
 	for _, c := range []struct {
@@ -122,7 +124,7 @@ func TestCheck(t *testing.T) {
 			h.Synchronous = synchronous
 			c.change(h)
 			got := Check(h)
-			if rule == "" && len(got) != 0 || rule != "" && (len(got) != 1 || got[0].Rule != rule) {
+			if (rule == "" && len(got) != 0) || (rule != "" && (len(got) != 1 || got[0].Rule != rule)) {
 				t.Errorf("%s, synchronous %t: Check = %v, want %q", c.name, synchronous, got, rule)
 			}
 		}
@@ -140,7 +142,8 @@ func TestCheckWithSpool(t *testing.T) {
 	waited := func(fault string, d time.Duration) func(*History) {
 		return func(h *History) {
 			overtaken(h)
-			h.Faults, h.Messages[1].Ended = []Fault{{Name: fault, End: 9 * s}}, h.Messages[1].Sent+d
+			h.Faults = []Fault{{Name: fault, End: 9 * s}}
+			h.Messages[1].Ended = h.Messages[1].Sent + d
 		}
 	}
 	for _, c := range []struct {
@@ -168,13 +171,18 @@ func TestCheckWithSpool(t *testing.T) {
 		{"its instance was cut off alone", func(h *History) { overtaken(h); h.Splits = []Period{{0, 9 * s}} }, nil},
 		{
 			"it is overtaken long after it was spooled alone",
-			func(h *History) { overtaken(h); h.Splits, h.Messages[1].Sent = []Period{{0, 9 * s}}, 7*s },
+			func(h *History) {
+				overtaken(h)
+				h.Splits = []Period{{0, 9 * s}}
+				h.Messages[1].Sent = 7 * s
+			},
 			[]Rule{OutOfOrder},
 		},
 	} {
 		for _, synchronous := range []bool{true, false} {
 			h := correct()
-			h.Spool, h.Synchronous = true, synchronous
+			h.Spool = true
+			h.Synchronous = synchronous
 			h.Messages[0] = Message{Handler: "ordered", Key: 1, Requests: 1, Sent: 1 * s, Ended: 2 * s, Instance: "a"}
 			c.change(h)
 			var got []Rule
@@ -192,7 +200,8 @@ func TestMeasure(t *testing.T) {
 	t.Parallel()
 	h := correct()
 	h.Faults = []Fault{{Victims: []string{"victim"}, Safe: 1 * s, Injected: 3 * s, End: 100 * s}}
-	h.Messages[2].Requests, h.Attempts[2].At = 5, 29*s
+	h.Messages[2].Requests = 5
+	h.Attempts[2].At = 29 * s
 	h.Attempts[1] = h.Attempts[0] // message 0 is repeated, and message 1 is lost
 	h.Attempts[1].At++
 	h.Readiness = append(polls("", 10, 11, 200), polls("", 50)...)

@@ -30,7 +30,8 @@ func checkSilence(h *History, delivered []time.Duration) (found []Violation) {
 		}
 		due := m.Acknowledged
 		if m.Key != 0 { // a message that waits behind others of its key isn't standing still while they move
-			due, previous[m.Key] = max(due, previous[m.Key]), delivered[n]
+			due = max(due, previous[m.Key])
+			previous[m.Key] = delivered[n]
 		}
 		if instance := silentInstance(h.Health, m.Handler, due, delivered[n], deliverySilence); instance != "" {
 			found = append(found, violation(Silent, "message %d waited from %s to %s, and %s called %s fine for %s",
@@ -52,7 +53,8 @@ func silentInstance(all []Series, handler string, from, to, limit time.Duration)
 		}
 		var fineFor time.Duration
 		for _, p := range s.between(from, to) {
-			if fineFor += s.Interval; !p.Fine {
+			fineFor += s.Interval
+			if !p.Fine {
 				fineFor = 0
 			} else if fineFor > limit {
 				return s.Instance

@@ -35,7 +35,8 @@ func (d debt) first(results ...Result) Time {
 
 // handlerTrouble finds the trouble that a handler saw. owed has the requests whose messages it should get.
 func (h *History) handlerTrouble(handler Handler, owed []Request) []Trouble {
-	ordered, calls := slices.SortedFunc(slices.Values(handler.Calls), byTime), map[int][]Call{}
+	ordered := slices.SortedFunc(slices.Values(handler.Calls), byTime)
+	calls := map[int][]Call{}
 	for _, c := range ordered {
 		calls[c.Message] = append(calls[c.Message], c)
 	}
@@ -98,7 +99,8 @@ func (h *History) handlerTrouble(handler Handler, owed []Request) []Trouble {
 		if first := h.evidence(handler, debts, s, time.Second); first != Never {
 			s.From = first // before that, the messages only waited for a retry
 		}
-		if proven.Evidence = h.evidence(handler, debts, s, time.Minute+slack); proven.Evidence != Never {
+		proven.Evidence = h.evidence(handler, debts, s, time.Minute+slack)
+		if proven.Evidence != Never {
 			proven.Limit = max(proven.Limit, proven.Evidence-s.From-slack)
 			troubles = append(troubles, proven.clear("most messages don't get through", []Span{s})...)
 		}
@@ -163,8 +165,10 @@ func (h *History) shares(owed []Request, calls map[int][]Call, debts []debt) (al
 			} else if r.Answered > now {
 				continue
 			}
-			if all++; waited[r.Message] || (debt{calls: calls[r.Message]}).first(failures...) != Never {
-				if missed++; missed >= 4 && missed > 0.45*all {
+			all++
+			if waited[r.Message] || (debt{calls: calls[r.Message]}).first(failures...) != Never {
+				missed++
+				if missed >= 4 && missed > 0.45*all {
 					allowed = append(allowed, Span{r.Answered, now + slack})
 				}
 			}
@@ -228,7 +232,8 @@ func stalls(handler Handler, debts []debt) (allowed, clear []Span) {
 	var begin Time
 	for _, end := range ends {
 		var lanes, fresh []Time // when each lane began to wait; fresh omits those with an earlier bad message
-		seen, innocent := map[string]bool{}, Never
+		seen := map[string]bool{}
+		innocent := Never
 		for _, d := range debts {
 			if d.From >= end || d.To <= begin || seen[d.lane] {
 				continue
@@ -246,7 +251,8 @@ func stalls(handler Handler, debts []debt) (allowed, clear []Span) {
 			allowed = append(allowed, Span{lanes[0], end})
 		}
 		from := innocent
-		if slices.Sort(fresh); len(fresh) >= 3 {
+		slices.Sort(fresh)
+		if len(fresh) >= 3 {
 			from = min(from, fresh[2])
 		}
 		if from != Never {

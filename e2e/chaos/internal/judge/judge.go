@@ -71,7 +71,8 @@ func (i incident) subject() Subject { return i[0].Subject }
 func (i incident) span() Span {
 	s := Span{Never, Never}
 	for _, a := range i {
-		if s.From = min(s.From, a.At); a.Change == Closed {
+		s.From = min(s.From, a.At)
+		if a.Change == Closed {
 			s.To = min(s.To, a.At)
 		}
 	}
@@ -170,7 +171,7 @@ func (t *trial) announced(trouble Trouble, at Time) bool {
 	return slices.ContainsFunc(t.incidents, func(i incident) bool {
 		severity := i.severity(at)
 		return t.reports(i.subject(), trouble.Subject) &&
-			(severity >= trouble.Severity || severity != None && i[0].FollowsAlarm)
+			(severity >= trouble.Severity || (severity != None && i[0].FollowsAlarm))
 	})
 }
 
@@ -245,7 +246,7 @@ func (t *trial) checkMessages(i incident) {
 			slices.ContainsFunc(a.Findings, func(f string) bool { return slices.Contains(told, f) })
 		told = append(told, a.Findings...)
 		if before := i[n]; a.Change == Opened || before.Change == Closed ||
-			a.Change == Updated && a.Severity == before.Severity && repeats {
+			(a.Change == Updated && a.Severity == before.Severity && repeats) {
 			t.violate(Duplicate, a.Subject, "incident %s was %s as %s at %s, and %s as %s at %s", a.Incident,
 				before.Change, before.Severity, seconds(before.At), a.Change, a.Severity, seconds(a.At))
 		}
@@ -255,7 +256,7 @@ func (t *trial) checkMessages(i incident) {
 func (t *trial) checkJustified(i incident) {
 	for _, a := range i {
 		justifies := func(trouble Trouble) bool {
-			concerned := a.Subject == trouble.Subject || a.Subject.isInstallation() && t.Blame != BlameSubject
+			concerned := a.Subject == trouble.Subject || (a.Subject.isInstallation() && t.Blame != BlameSubject)
 			return concerned && trouble.Severity == Critical && a.At >= trouble.Evidence &&
 				min(trouble.To, a.At)-trouble.From >= trouble.Limit-slack &&
 				a.At <= t.after(trouble.To, closing+tolerance)
@@ -294,12 +295,13 @@ func (t *trial) checkSingle(i incident, earlier []incident) {
 	for _, other := range earlier {
 		subject := i.subject()
 		if other.subject() != subject {
-			if t.Blame == BlameSubject || !subject.isInstallation() && !other.subject().isInstallation() {
+			if t.Blame == BlameSubject || (!subject.isInstallation() && !other.subject().isInstallation()) {
 				continue
 			}
 			subject = Subject{}
 		}
-		first, second := other.span(), i.span()
+		first := other.span()
+		second := i.span()
 		begins := func(s Span) bool { return s.From > first.From && s.From <= second.From }
 		if second.From < first.To || !slices.ContainsFunc(t.episodes(subject), begins) {
 			t.violate(Duplicate, i.subject(), "incident %s opened at %s for the problem of incident %s (%s, since %s)",

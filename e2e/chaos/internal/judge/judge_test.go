@@ -31,7 +31,8 @@ func history(steps ...step) *judge.History {
 
 func clock(now int, tick time.Duration) step {
 	return func(h *judge.History) {
-		h.Now, h.Ticks = at(now), nil
+		h.Now = at(now)
+		h.Ticks = nil
 		for t := tick; t <= h.Now; t += tick {
 			h.Ticks = append(h.Ticks, t)
 		}
@@ -72,7 +73,8 @@ func heldUntil(t int, results ...judge.Result) func(*judge.History, judge.Reques
 
 func refused(status int, signature judge.Signature) func(*judge.History, judge.Request) {
 	return func(h *judge.History, r judge.Request) {
-		r.Status, r.Signature = status, signature
+		r.Status = status
+		r.Signature = signature
 		h.Requests = append(h.Requests, r)
 	}
 }
@@ -137,7 +139,8 @@ func TestJudge(t *testing.T) {
 			}
 		}
 	)
-	missed, falseAlarm := []judge.Rule{judge.Missed}, []judge.Rule{judge.FalseAlarm}
+	missed := []judge.Rule{judge.Missed}
+	falseAlarm := []judge.Rule{judge.FalseAlarm}
 	duplicate := []judge.Rule{judge.Duplicate}
 	for _, c := range []struct {
 		name  string

@@ -49,13 +49,15 @@ func (t Trouble) allowed(what string, spans []Span) []Trouble {
 }
 
 func (t Trouble) clear(what string, spans []Span) []Trouble {
-	t.What, t.Clear = what, true
+	t.What = what
+	t.Clear = true
 	return t.during(spans)
 }
 
 // collisions returns the messages that were taken under the id of an earlier message.
 func collisions(requests []Request) map[int]bool {
-	known, collided := map[string]bool{}, map[int]bool{}
+	known := map[string]bool{}
+	collided := map[int]bool{}
 	for _, r := range requests {
 		if r.taken() {
 			collided[r.Message], known[r.ID] = known[r.ID], true
@@ -81,7 +83,8 @@ func (h *History) firstCall(message int) Time {
 // It is returned twice: from its first request, and from the answer to its second.
 func refusedRuns(requests []Request) (fromFirst, fromSecond []Span) {
 	for len(requests) > 0 {
-		length, end := slices.IndexFunc(requests, Request.taken), Span{Never, Never}
+		length := slices.IndexFunc(requests, Request.taken)
+		end := Span{Never, Never}
 		if length < 0 {
 			length = len(requests)
 		} else {
@@ -113,7 +116,8 @@ func (h *History) frequent(requests []Request, bad func(Request) bool, share flo
 		var all, count float64
 		for _, r := range requests {
 			if r.Sent >= s.From && r.Sent <= s.To {
-				if all++; bad(r) {
+				all++
+				if bad(r) {
 					count++
 				}
 			}
