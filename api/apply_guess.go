@@ -180,7 +180,8 @@ func (a *applier) guardSource(
 	access := or(in.Access, Access{})
 	g := guessesOf(in.Secrets, in.Credentials, or(in.Queue, ""), stored.Queue, stored.Credentials)
 	g.apiKey = isLiteral(or(in.APIKey, ""))
-	g.pathToken, g.password = isLiteral(or(access.PathToken, "")), isLiteral(or(access.Password, ""))
+	g.pathToken = isLiteral(or(access.PathToken, ""))
+	g.password = isLiteral(or(access.Password, ""))
 	if g == (guesses{}) {
 		return stored, g, nil
 	}

@@ -20,7 +20,8 @@ func (s *server) ConnectProvider(
 	if s.cfg.Transact == nil || s.cfg.Catalog == nil {
 		return nil, conflict("This instance can't create a source and a handler together.")
 	}
-	in, dryRun := request.Body, or(request.Body.DryRun, false)
+	in := request.Body
+	dryRun := or(request.Body.DryRun, false)
 	if !inbox.IsWebURL(in.URL) {
 		return nil, invalid("url", "must be an http or https URL")
 	}
@@ -93,7 +94,8 @@ func (s *server) showConnection(c *connection, source *inbox.Source, h *inbox.Ha
 func (s *server) chooseForNewSource(_ context.Context, in *NewSource, c *connection) (err error) {
 	draft := newSource(in.Name)
 	applySettings(inbox.SourceSettings(draft), in)
-	draft.APIKey, draft.Secrets = inbox.Secret(or(in.APIKey, "")), toSecrets(in.Secrets)
+	draft.APIKey = inbox.Secret(or(in.APIKey, ""))
+	draft.Secrets = toSecrets(in.Secrets)
 	if c.plan, err = connect.Choose(s.cfg.Catalog, *draft); err != nil {
 		return orInvalid(err)
 	}

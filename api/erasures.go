@@ -50,7 +50,8 @@ func (s *server) EraseMessage(
 		return nil, orNotFound(err, "message", request.ID)
 	}
 	var report inbox.ErasureReport
-	in, discard := request.Body, or(request.Body.DiscardUnfinished, false)
+	in := request.Body
+	discard := or(request.Body.DiscardUnfinished, false)
 	if or(in.DryRun, false) {
 		report, err = store.PlanEraseMessage(ctx, id, discard)
 	} else if err = checkErasureReason(in.Reason, in.Note, ""); err == nil {

@@ -138,7 +138,8 @@ func (s *server) CreateGapCheck(
 	if err != nil {
 		return nil, err
 	}
-	state, facts := states[source.ID], s.eventFacts(source)
+	state := states[source.ID]
+	facts := s.eventFacts(source)
 	switch {
 	case facts == nil:
 		return nil, conflict("The source %s can't be checked. %s", source.Name, whyNoList(source))

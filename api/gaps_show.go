@@ -48,8 +48,11 @@ func showGapState(source *inbox.Source, facts *providers.EventFacts, g *inbox.Ga
 	if g == nil {
 		return shown
 	}
-	shown.CheckedFrom, shown.CheckedUntil, shown.Error = someTime(g.CheckedFrom), someTime(g.CheckedUntil), some(g.Error)
-	shown.Missing, shown.Refused = showCount(g.Missing), showCount(g.Refused)
+	shown.CheckedFrom = someTime(g.CheckedFrom)
+	shown.CheckedUntil = someTime(g.CheckedUntil)
+	shown.Error = some(g.Error)
+	shown.Missing = showCount(g.Missing)
+	shown.Refused = showCount(g.Refused)
 	shown.OtherTypes = append(shown.OtherTypes, g.UnnamedTypes(source)...)
 	return shown
 }

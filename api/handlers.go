@@ -53,7 +53,8 @@ func (s *server) CreateHandler(
 	secret := newSigningSecret()
 	h := newHandler(in.Name)
 	applySettings(inbox.HandlerSettings(h), in)
-	h.Secrets, h.Credentials = []inbox.Secret{inbox.Secret(secret)}, toCredentials(in.Credentials)
+	h.Secrets = []inbox.Secret{inbox.Secret(secret)}
+	h.Credentials = toCredentials(in.Credentials)
 	if err := checkKind(h); err != nil {
 		return nil, err
 	}
@@ -64,7 +65,8 @@ func (s *server) CreateHandler(
 		if err := checkNewSecrets(ctx, in.Secrets); err != nil {
 			return nil, err
 		}
-		secret, h.Secrets = "", toSecrets(in.Secrets)
+		secret = ""
+		h.Secrets = toSecrets(in.Secrets)
 	}
 	if err := s.checkSources(ctx, h.Sources); err != nil {
 		return nil, err

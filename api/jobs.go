@@ -343,12 +343,14 @@ func showJob(j *inbox.Job) Job {
 	f := j.Filter
 	shown := filters.Shown(f, j.Source, j.Handler)
 	filter := filters.To[JobFilter](shown)
-	filter.Status, filter.Failed = some(JobFilterStatus(f.Status)), some(slices.Contains(f.Also, inbox.Failed))
+	filter.Status = some(JobFilterStatus(f.Status))
+	filter.Failed = some(slices.Contains(f.Also, inbox.Failed))
 	filter.Missed, filter.All = some(f.Missed), some(!shown.HasCondition() && !f.Missed && j.Search.By == nil)
 	filter.Waiting = some(slices.Contains(f.Also, inbox.Waiting))
 	var handlers []string
 	if j.Targets != nil {
-		handlers, filter.MessageStatus = j.Targets.Names, showStatusList(f)
+		handlers = j.Targets.Names
+		filter.MessageStatus = showStatusList(f)
 		filter.Status = nil
 		filter.Failed = nil
 		filter.Waiting = nil

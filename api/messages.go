@@ -189,7 +189,9 @@ func showMessage(m *inbox.MessageState) Message {
 		OrderingKey: some(m.OrderingKey), ContentType: m.ContentType, BodySize: m.BodySize,
 		Status: Status(m.Status), Discarded: m.Discarded, Tenant: some(m.Tenant),
 	}
-	message.DuplicateOf, message.Test, message.ErasedAt = someMessage(m.DupOf), m.Test, someTime(m.ErasedAt)
+	message.DuplicateOf = someMessage(m.DupOf)
+	message.Test = m.Test
+	message.ErasedAt = someTime(m.ErasedAt)
 	at := make([]HandlerStatus, len(m.Deliveries))
 	for i, d := range m.Deliveries {
 		at[i] = HandlerStatus{

@@ -186,7 +186,8 @@ func showPulledHeaders(header http.Header) []PulledHeader {
 		for _, value := range header[name] {
 			h := PulledHeader{Name: name, Value: value}
 			if !utf8.ValidString(value) {
-				h.Value, h.ValueBase64 = strings.ToValidUTF8(value, "\uFFFD"), []byte(value)
+				h.Value = strings.ToValidUTF8(value, "\uFFFD")
+				h.ValueBase64 = []byte(value)
 			}
 			shown = append(shown, h)
 		}

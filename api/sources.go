@@ -52,7 +52,8 @@ func (s *server) CreateSource(
 ) (CreateSourceResponseObject, error) {
 	in := request.Body
 	source := newSource(in.Name)
-	source.Secrets, source.Credentials = toSecrets(in.Secrets), toCredentials(in.Credentials)
+	source.Secrets = toSecrets(in.Secrets)
+	source.Credentials = toCredentials(in.Credentials)
 	applySettings(inbox.SourceSettings(source), in)
 	s.setDefaultVariant(source)
 	source.QueryInID = true
@@ -137,7 +138,8 @@ func (s *server) GetSource(ctx context.Context, request GetSourceRequestObject) 
 		return nil, err
 	}
 	shown := s.sourcesWithHealth(ctx, source)[0]
-	shown.Refusing, shown.QueueState = refusals[source.ID], showQueue(queues, source.ID)
+	shown.Refusing = refusals[source.ID]
+	shown.QueueState = showQueue(queues, source.ID)
 	if s.cfg.Effective != nil {
 		shown.Effective = s.cfg.Effective(source)
 	}

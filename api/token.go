@@ -52,7 +52,8 @@ func isAdmin(ctx context.Context) bool {
 // withReason adds the operator's reason and note, if any, to the actor.
 func withReason(by inbox.Actor, why *Reason) inbox.Actor {
 	if why != nil {
-		by.Reason, by.Note = or(why.Reason, ""), or(why.Note, "")
+		by.Reason = or(why.Reason, "")
+		by.Note = or(why.Note, "")
 	}
 	return by
 }

@@ -51,11 +51,17 @@ func (g *eventGenerator) next(id string) ([]byte, error) {
 	case n < 3 && strings.HasPrefix(g.object, "ch_"):
 		eventType, template = "charge.updated", chargeTemplate
 	case n < 45:
-		eventType, template, g.object = "charge.succeeded", chargeTemplate, "ch_"+randomID()
+		eventType = "charge.succeeded"
+		template = chargeTemplate
+		g.object = "ch_" + randomID()
 	case n < 70:
-		eventType, template, g.object = "payment_intent.succeeded", paymentTemplate, "pi_"+randomID()
+		eventType = "payment_intent.succeeded"
+		template = paymentTemplate
+		g.object = "pi_" + randomID()
 	default:
-		eventType, template, g.object = "invoice.paid", invoiceTemplate, "in_"+randomID()
+		eventType = "invoice.paid"
+		template = invoiceTemplate
+		g.object = "in_" + randomID()
 	}
 	var filled, indented bytes.Buffer
 	g.fill(&filled, fmt.Sprintf(eventTemplate, id, template, eventType))

@@ -82,7 +82,8 @@ func (cmd *idleCommand) measure(
 	seconds := time.Since(started).Seconds()
 	traffic := trafficSince(seconds)
 	_, _, after := processStat(pid)
-	gatewayCPU, postgresCPU = after-gatewayCPU, serverCPU(ctx, conn)-postgresCPU
+	gatewayCPU = after - gatewayCPU
+	postgresCPU = serverCPU(ctx, conn) - postgresCPU
 	committedAfter, err := countTransactions(ctx, conn)
 	if err != nil {
 		return nil, err

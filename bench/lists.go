@@ -227,7 +227,8 @@ func measureAtWork(ctx context.Context, databaseURL string) (runs []listsRun, er
 		if err != nil {
 			return nil, err
 		}
-		times, counted = append(times, milliseconds(took)), bytes.Contains(text, []byte("\ninboxd_parked{"))
+		times = append(times, milliseconds(took))
+		counted = bytes.Contains(text, []byte("\ninboxd_parked{"))
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()

@@ -112,7 +112,8 @@ func (cmd *replayCommand) measure(
 		}
 		moved = moved + float64(ended.Moved)
 		seconds = seconds + took
-		alone, beside = append(alone, without...), append(beside, with...)
+		alone = append(alone, without...)
+		beside = append(beside, with...)
 		fmt.Fprintf(log, "round %d  p95 %.1f ms alone, %.1f ms with a job of %.0f/s\n", round+1,
 			quantilesOf(without).p95, quantilesOf(with).p95, float64(ended.Moved)/took)
 	}

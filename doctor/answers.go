@@ -70,7 +70,8 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 		severity = severityNote
 	}
 	problem := fmt.Sprintf("The source %s has refused %s: %s", s.Name, withLatestReason(&r.Tally), advice)
-	first, quarantined := "inboxd quarantine list --source "+s.Name, !t.LastRefused.Before(r.First.Add(-quarantineLead))
+	first := "inboxd quarantine list --source " + s.Name
+	quarantined := !t.LastRefused.Before(r.First.Add(-quarantineLead))
 	if t.Refusal != nil && t.Refusal.For == r.Reason {
 		first = "inboxd quarantine get " + strconv.FormatInt(t.Refusal.Request, 10)
 		problem += "; see `" + first + "`"

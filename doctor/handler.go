@@ -326,7 +326,8 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 		f.addPing(h)
 		return
 	}
-	fix, failure := fixThenRetry, m.lastError()
+	fix := fixThenRetry
+	failure := m.lastError()
 	if wait := v.askedWait(m); wait != "" {
 		f.Effect += " " + m.waiting() + wait
 		fix = " If the app works again, you can retry them now."

@@ -155,7 +155,8 @@ func effectOn(s *inbox.Source, onRequests string) string {
 }
 
 func (v *verdict) sourceSecret(s *inbox.Source) {
-	about, effect := "The source "+s.Name+" ", effectOn(s, "Requests to the source get 503.")
+	about := "The source " + s.Name + " "
+	effect := effectOn(s, "Requests to the source get 503.")
 	if enter := inbox.EnterSecretsCommand(inbox.KindSource, s.Name, s.SecretFault); enter != "" {
 		v.report(severityError, "source_secret", about+"can't be used, because "+s.SecretFault, effect).addCommand(enter)
 		return

@@ -24,7 +24,8 @@ func index(text, part string) int {
 	var wanted, hash uint64
 	power := uint64(1)
 	for i := range len(part) {
-		wanted, hash = multiplyAdd(wanted, base, uint64(part[i])), multiplyAdd(hash, base, uint64(text[i]))
+		wanted = multiplyAdd(wanted, base, uint64(part[i]))
+		hash = multiplyAdd(hash, base, uint64(text[i]))
 		power = multiplyAdd(power, base, 0)
 	}
 	for start, end := 0, len(part); ; start, end = start+1, end+1 {

@@ -20,7 +20,8 @@ import (
 // newTransformEnv returns the language of transforms: that of expressions, and the means to build values. CEL's own
 // string extension is not used, because one call of its replace or join can fill the memory before it is charged.
 func newTransformEnv() (*cel.Env, error) {
-	text, list := cel.StringType, cel.ListType(cel.TypeParamType("T"))
+	text := cel.StringType
+	list := cel.ListType(cel.TypeParamType("T"))
 	method := func(name string, result *cel.Type, call func(...ref.Val) ref.Val, args ...*cel.Type) cel.EnvOption {
 		id := fmt.Sprintf("%s_%d", name, len(args))
 		return cel.Function(name, cel.MemberOverload(id, args, result, cel.FunctionBinding(call)))
@@ -213,7 +214,8 @@ func split(args ...ref.Val) ref.Val {
 }
 
 func join(args ...ref.Val) ref.Val {
-	list, separator := args[0].(traits.Lister), str(args[1])
+	list := args[0].(traits.Lister)
+	separator := str(args[1])
 	var joined strings.Builder
 	for i := range sizeOf(list) {
 		part, ok := list.Get(types.Int(i)).(types.String)

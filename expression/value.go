@@ -143,7 +143,8 @@ func (o *object) index() *kept {
 		if index.byName != nil {
 			index.byName[name] = int32(len(index.names))
 		}
-		index.names, index.positions = append(index.names, name), append(index.positions, member.Position())
+		index.names = append(index.names, name)
+		index.positions = append(index.positions, member.Position())
 	}
 	m.kept[o.json] = index
 	return index

@@ -113,7 +113,8 @@ func (t *alertTarget) send(ctx context.Context, h *inbox.Handler, c inbox.Claim,
 	case err == nil:
 		r.Verdict = inbox.VerdictDone
 	case !errors.Is(err, errInResult):
-		r.Class, r.Error = inbox.ClassRequest, err.Error()
+		r.Class = inbox.ClassRequest
+		r.Error = err.Error()
 	}
 	if r.Verdict == inbox.VerdictRetry && r.Delay == 0 {
 		r.Delay = h.Backoff.Jittered(c.RetryCount)

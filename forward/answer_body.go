@@ -110,7 +110,8 @@ func readAnswer(body io.Reader, shortenTimeout func(), judge partJudge) ([]byte,
 		watcher  sync.WaitGroup
 		sufficed bool
 	)
-	ended, judged := make(chan struct{}), len(raw.arrived())
+	ended := make(chan struct{})
+	judged := len(raw.arrived())
 	watcher.Go(func() {
 		sufficed = raw.awaitSuccess(judge, judged, ended)
 		if sufficed {
@@ -211,7 +212,8 @@ func judgeWrongAnswer(h *inbox.Handler, wrong *resign.WrongAnswer, mask func([]b
 	} else {
 		text += "; the provider expects " + wrong.Expected
 	}
-	r.Class, r.Error = inbox.ClassStatus, inbox.ErrorText(text)
+	r.Class = inbox.ClassStatus
+	r.Error = inbox.ErrorText(text)
 	if slices.Contains(h.PermanentStatuses, http.StatusInternalServerError) {
 		r.Verdict = inbox.VerdictPermanent
 	}

@@ -49,7 +49,8 @@ func (x *progress) failed(ctx, limited context.Context, err error, timeout time.
 		r.Class = inbox.ClassConnection
 		r.Error = "stopped while waiting for the answer; the handler may have received the message"
 	case errors.Is(context.Cause(limited), errTimeout):
-		r.Class, r.Error = inbox.ClassTimeout, fmt.Sprintf("no answer within %v", timeout)
+		r.Class = inbox.ClassTimeout
+		r.Error = fmt.Sprintf("no answer within %v", timeout)
 		if !x.connected.Load() {
 			r.Error = fmt.Sprintf("no connection within %v", timeout)
 		}

@@ -51,7 +51,9 @@ func (t *functionTarget) forward(
 	if err == nil {
 		return result
 	}
-	result.Verdict, result.Class, result.Error = inbox.VerdictRetry, inbox.ClassFunction, err.Error()
+	result.Verdict = inbox.VerdictRetry
+	result.Class = inbox.ClassFunction
+	result.Error = err.Error()
 	result.Delay = h.Backoff.Jittered(c.RetryCount)
 	if again, ok := errors.AsType[*inbox.RetryError](err); ok && again.After > 0 {
 		result.Delay = min(again.After, inbox.MaxRetryAfter)

@@ -165,7 +165,8 @@ func ProviderHeader(m *inbox.Message) http.Header {
 func (f *headerBuilder) addProvider(headers inbox.Headers) (traceparent, tracestate []string) {
 	var connection []string
 	for name, value := range headers.All() {
-		name, value = textproto.CanonicalMIMEHeaderKey(inbox.HTTPHeaderName(name)), inbox.HTTPHeaderValue(value)
+		name = textproto.CanonicalMIMEHeaderKey(inbox.HTTPHeaderName(name))
+		value = inbox.HTTPHeaderValue(value)
 		switch name {
 		case headerContentEncoding:
 			f.addEncoding(value)

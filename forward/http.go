@@ -141,7 +141,8 @@ func (t *httpTarget) forward(
 	started := time.Now()
 	r := inbox.Result{Claim: c, Verdict: inbox.VerdictRetry}
 	if p, err := t.prepare(h); err != nil {
-		r.Class, r.Error = inbox.ClassRequest, err.Error()
+		r.Class = inbox.ClassRequest
+		r.Error = err.Error()
 	} else {
 		t.exchange(ctx, h, p, source, m, started, &r)
 	}
@@ -181,7 +182,9 @@ func (t *httpTarget) exchange(
 	}
 	signedURL, err := route(req, h, m.MessageType)
 	if err != nil {
-		r.Verdict, r.Class, r.Error = inbox.VerdictPermanent, inbox.ClassRequest, "not sent: "+err.Error()
+		r.Verdict = inbox.VerdictPermanent
+		r.Class = inbox.ClassRequest
+		r.Error = "not sent: " + err.Error()
 		return
 	}
 	out := &asprovider.Request{Request: resign.Request{Body: m.Body}}
@@ -191,7 +194,8 @@ func (t *httpTarget) exchange(
 			rules, err = t.answerRules(limited, h, r.Claim)
 		}
 		if err != nil {
-			r.Class, r.Error = inbox.ClassRequest, inbox.ErrorText("not sent: "+err.Error())
+			r.Class = inbox.ClassRequest
+			r.Error = inbox.ErrorText("not sent: " + err.Error())
 			return
 		}
 	}

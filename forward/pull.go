@@ -37,7 +37,8 @@ func (f *Forwarder) Sign(h *inbox.Handler, deliveries []inbox.Pulled) error {
 	if err != nil {
 		return err
 	}
-	p, now := &prepared{signers: signers}, f.http.cfg.Clock()
+	p := &prepared{signers: signers}
+	now := f.http.cfg.Clock()
 	for i := range deliveries {
 		d := &deliveries[i]
 		d.Header = p.header(f.http.userAgent, d.Source, d.Claim, d.Content, now)

@@ -226,7 +226,9 @@ func (t *queueTarget) forward(
 			w.suspend(r.Error)
 		}
 	} else {
-		r.Verdict, r.Class, r.Error = inbox.VerdictRetry, inbox.ClassRequest, inbox.ErrorText(err.Error())
+		r.Verdict = inbox.VerdictRetry
+		r.Class = inbox.ClassRequest
+		r.Error = inbox.ErrorText(err.Error())
 	}
 	if r.Verdict == inbox.VerdictRetry {
 		r.Delay = h.Backoff.Jittered(c.RetryCount)
@@ -268,7 +270,9 @@ func deliveryName(source string, c inbox.Claim, m *inbox.Message) string {
 
 // failedWrite converts an error from a queue into the result of the attempt.
 func failedWrite(ctx context.Context, r inbox.Result, err error) inbox.Result {
-	r.Verdict, r.Class, r.Error = inbox.VerdictRetry, inbox.ClassConnection, inbox.ErrorText(err.Error())
+	r.Verdict = inbox.VerdictRetry
+	r.Class = inbox.ClassConnection
+	r.Error = inbox.ErrorText(err.Error())
 	switch {
 	case errors.Is(err, queue.ErrNotSent):
 		r.Uncounted = true // the message is not to blame, so this doesn't use up a retry

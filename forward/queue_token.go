@@ -50,7 +50,9 @@ func (q *queueTokens) get(ctx context.Context) (string, error) {
 	switch {
 	case err == nil:
 		life := q.lifetime(token)
-		q.token, q.renewAt, q.expires = token, time.Now().Add(life*2/3), time.Now().Add(life)
+		q.token = token
+		q.renewAt = time.Now().Add(life * 2 / 3)
+		q.expires = time.Now().Add(life)
 	case time.Now().Before(q.expires):
 	case ctx.Err() != nil:
 		return "", err

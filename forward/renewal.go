@@ -44,7 +44,9 @@ func (r *renewed) renew() (current, retired transport) {
 	case r.since.IsZero():
 		r.since = now
 	case now.Sub(r.since).Abs() >= reuseTime: // the clock can be set back
-		retired, r.current, r.since = r.current, r.build(), now
+		retired = r.current
+		r.current = r.build()
+		r.since = now
 	}
 	return r.current, retired
 }

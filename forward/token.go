@@ -213,7 +213,8 @@ func (t *tokenSource) failed(ctx context.Context, err error, timeout time.Durati
 	case ctx.Err() != nil:
 		r.Verdict = inbox.VerdictRelease
 	case errors.Is(err, errTimeout):
-		r.Class, r.Error = inbox.ClassToken, fmt.Sprintf("no token from %s within %v", t.host, timeout)
+		r.Class = inbox.ClassToken
+		r.Error = fmt.Sprintf("no token from %s within %v", t.host, timeout)
 	default:
 		var text string
 		r.Class, text = t.explain(err)

@@ -61,7 +61,8 @@ func (g *Gateway) fateOfRequests() string {
 func alarmMessage(h *inbox.Handler, n inbox.Notice) *inbox.Message {
 	if !h.Incidents {
 		plain := plainType(n)
-		n.ID, n.Type = plain+strings.TrimPrefix(n.ID, string(n.Type)), inbox.NoticeType(plain)
+		n.ID = plain + strings.TrimPrefix(n.ID, string(n.Type))
+		n.Type = inbox.NoticeType(plain)
 		n.Incident = ""
 		n.Severity = ""
 	}

@@ -91,7 +91,8 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 	if g.db, err = g.connect(ctx, g.cfg.Settings.Connections, slices.Concat(options, own)...); err != nil {
 		return err
 	}
-	g.snapshots, g.hints = g.db.Snapshots(), g.db.Hints()
+	g.snapshots = g.db.Snapshots()
+	g.hints = g.db.Hints()
 	g.components = append(g.components, g.snapshots.Run, g.hints.Run)
 	g.results = periodic.NewResults(g.snapshots.Now)
 	g.registry.MustRegister(g.results)
@@ -103,7 +104,8 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 	}
 	if !g.cfg.Settings.ReadOnly {
 		keeper, mover := g.leaderDB.KeepLanes(g.cfg.Log)
-		g.laneKeeper, g.tasks = keeper, append(g.tasks, mover.Task())
+		g.laneKeeper = keeper
+		g.tasks = append(g.tasks, mover.Task())
 	}
 	g.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "inboxd_partitions_missing_total",

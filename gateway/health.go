@@ -25,14 +25,16 @@ func (g *Gateway) openReporter(context.Context) error {
 		checked *inbox.Snapshot
 		faults  tally.Faults
 	)
-	g.incidents, g.counter = health.NewDB(db.Pool()), tally.NewCounter(g.snapshots.Now)
+	g.incidents = health.NewDB(db.Pool())
+	g.counter = tally.NewCounter(g.snapshots.Now)
 	g.reporter = &health.Reporter{
 		Store: g.incidents, Counter: g.counter, Clock: g.snapshots.Now, Name: g.owner, Roles: g.cfg.Settings.Roles,
 		Many: g.cfg.Settings.RefusedRatio, Ready: func() bool { return g.readiness.reaches.Load() },
 		Tasks: g.results.Tasks,
 		Faults: func() tally.Faults {
 			if s := g.snapshots.Current(); s != checked {
-				checked, faults = s, health.FaultsOf(s.Version, g.markUnverifiable(s.Sources), s.Handlers)
+				checked = s
+				faults = health.FaultsOf(s.Version, g.markUnverifiable(s.Sources), s.Handlers)
 			}
 			return faults
 		},

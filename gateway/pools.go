@@ -31,7 +31,8 @@ func (g *Gateway) openShares(ctx context.Context, options []postgres.Option) err
 	}
 	g.leaderDB = work.Share(sizes.Leader, options...)
 	slow := work.Share(sizes.Work - 1) // lists and maintenance can take minutes, and must leave the leader a connection
-	g.adminDB, g.maintenanceDB = slow.Share(sizes.Admin, options...), slow.Share(sizes.Maintenance)
+	g.adminDB = slow.Share(sizes.Admin, options...)
+	g.maintenanceDB = slow.Share(sizes.Maintenance)
 	g.checksDB, err = g.connect(ctx, sizes.Checks)
 	return err
 }

@@ -143,7 +143,8 @@ func (c *sourcesCopy) update(ctx context.Context) error {
 	if c.gateway.gate.Closed() && time.Since(c.followedAt) >= followEvery {
 		c.follow(ctx)
 	}
-	g, version := c.gateway, c.Current().Version
+	g := c.gateway
+	version := c.Current().Version
 	switch {
 	case version == 0:
 		return c.load(ctx)
@@ -153,7 +154,8 @@ func (c *sourcesCopy) update(ctx context.Context) error {
 	case version == spool.CopyVersion || g.spool.DatabaseDown():
 		return periodic.ErrSkipped
 	case version != c.written || time.Since(c.writtenAt) > copyRenewal:
-		began, err := time.Now(), c.write(ctx)
+		began := time.Now()
+		err := c.write(ctx)
 		g.reporter.Note(health.TaskSpoolCopy, began, err)
 		if err != nil {
 			return err

@@ -16,7 +16,8 @@ func (g *Gateway) openTracing(ctx context.Context) error {
 		FromEnvironment: g.cfg.TraceFromEnvironment, Version: g.cfg.Version, Instance: g.owner,
 		Registerer: g.registry, Logger: g.cfg.Log,
 	})
-	g.tracer, g.closers = t.Tracer, append(g.closers, func() { t.Close(lastExportTime) })
+	g.tracer = t.Tracer
+	g.closers = append(g.closers, func() { t.Close(lastExportTime) })
 	if g.tracer == nil && len(g.cfg.Settings.TraceTrustedSources) > 0 {
 		g.cfg.Log.Warn().Msg("--trace-trusted-sources has no effect, because tracing is off; " +
 			"set OTEL_EXPORTER_OTLP_ENDPOINT to turn it on")

@@ -36,7 +36,8 @@ func (s *Source) currentKey(basic bool) AccessKey {
 // ReplaceAccessKey returns the keys with next as the current key of its kind (path token or basic auth). Older keys of
 // that kind expire after overlap at the latest. If overlap is zero, they are removed.
 func ReplaceAccessKey(keys []AccessKey, next AccessKey, now time.Time, overlap time.Duration) []AccessKey {
-	replaced, end := []AccessKey{next}, now.Add(overlap)
+	replaced := []AccessKey{next}
+	end := now.Add(overlap)
 	for _, key := range keys {
 		if key.Basic() == next.Basic() {
 			same := key.Username == next.Username && key.Secret == next.Secret

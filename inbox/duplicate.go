@@ -39,7 +39,8 @@ func CountDifferences(source int64, differences []Difference) []DifferentBodies 
 	for _, d := range differences {
 		i, ok := at[d.MessageID]
 		if !ok {
-			i, list = len(list), append(list, DifferentBodies{SourceID: source, MessageID: d.MessageID})
+			i = len(list)
+			list = append(list, DifferentBodies{SourceID: source, MessageID: d.MessageID})
 			at[d.MessageID] = i
 		}
 		list[i].Count++
@@ -94,7 +95,8 @@ func (m *Message) Separate(s Stored) (own Message, d Difference, allowed bool) {
 	}
 	d = Difference{From: s.ID, MessageID: m.MessageID, OwnID: own.MessageID}
 	if m.TypeRule != nil {
-		d.TypedID, d.TypeHash = own.typedID(), string(m.TypeRule.AppendHash(nil, m.MessageType))
+		d.TypedID = own.typedID()
+		d.TypeHash = string(m.TypeRule.AppendHash(nil, m.MessageType))
 	}
 	return own, d, allowed
 }

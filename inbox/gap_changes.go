@@ -47,7 +47,8 @@ func (s *Source) LimitComparison(before *Source, newIDs bool, now time.Time) boo
 		why = "the source's provider, variant or id settings were changed, so older " +
 			"messages may have other ids"
 	case was > 0 && (is == 0 || is > was) && now.Sub(s.CreatedAt) > was*day: // a younger source still has all keys
-		from, why = now.Add(-(was-1)*day), fmt.Sprintf("the source's key_days was %d until %s, so older messages may "+
+		from = now.Add(-(was - 1) * day)
+		why = fmt.Sprintf("the source's key_days was %d until %s, so older messages may "+
 			"have been forgotten", before.Retention.KeyDays, now.UTC().Format(time.DateOnly))
 	}
 	if !from.After(s.ComparableFrom) {

@@ -94,7 +94,8 @@ const noteUnusable = ":unusable"
 // MarkUnusable marks an outbox event as impossible to relay. It replaces the body and the headers with the reason,
 // which must be a single line.
 func (m *Message) MarkUnusable(why string) {
-	m.Body, m.Headers = nil, Headers(nil).Append(noteUnusable, why)
+	m.Body = nil
+	m.Headers = Headers(nil).Append(noteUnusable, why)
 }
 
 // WhyUnusable returns the reason that was passed to MarkUnusable, or "".

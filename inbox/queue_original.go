@@ -76,7 +76,8 @@ func (h Headers) Original() *QueueOriginal {
 	if err != nil || len(note) == 0 {
 		return nil
 	}
-	r, forms := fieldReader{rest: note}, h.lineForms()
+	r := fieldReader{rest: note}
+	forms := h.lineForms()
 	o := &QueueOriginal{System: string(r.field()), Key: r.field(), Native: r.field(), Tombstone: h.IsTombstone()}
 	for len(r.rest) > 0 {
 		if form := r.number(len(forms)) - 1; form >= 0 {

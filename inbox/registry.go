@@ -82,7 +82,8 @@ type Source struct {
 // configured. server is the public URL of the whole server, and path is the request's escaped path. The result keeps
 // everything after the source's name, such as a path token, and any extra slashes in path.
 func (s *Source) URL(server, path, rawQuery string) string {
-	called, own := s.PublicURL, SourcePath(s.Name)
+	called := s.PublicURL
+	own := SourcePath(s.Name)
 	if called == "" {
 		if server == "" {
 			return ""

@@ -36,7 +36,8 @@ func NewSecretID() string { return strings.ToLower(rand.Text()[:10]) }
 func RotateSecrets(
 	secrets []Secret, info []SecretInfo, next Secret, now time.Time, overlap time.Duration,
 ) ([]Secret, []SecretInfo) {
-	info, end := slices.Clone(info), now.Add(overlap)
+	info = slices.Clone(info)
+	end := now.Add(overlap)
 	for i := range info {
 		switch {
 		case info[i].Secret == next:

@@ -117,7 +117,8 @@ func (n *idIndex[T]) follow(
 func (n *idIndex[T]) note(id int64, row *T) {
 	i := slices.IndexFunc(n.changed, func(c change[T]) bool { return c.id == id })
 	if i < 0 {
-		i, n.changed = len(n.changed), append(n.changed, change[T]{id: id})
+		i = len(n.changed)
+		n.changed = append(n.changed, change[T]{id: id})
 	}
 	n.changed[i].row = row
 }

@@ -26,7 +26,8 @@ func Ask(e Expressions, source *Source, m *Message, subscribed []*Handler) map[i
 	var texts []string
 	for _, h := range subscribed {
 		if h.Expression != "" {
-			asked, texts = append(asked, h), append(texts, h.Expression)
+			asked = append(asked, h)
+			texts = append(texts, h.Expression)
 		}
 	}
 	if len(asked) == 0 {
@@ -78,7 +79,8 @@ func (h *Handler) KeepsOrder(m *Message) bool {
 // Route sets m.Routes to the handlers that get the message, and records failed expressions in m.Headers. Paused
 // handlers are included: they get the message when they are resumed. Route also sets m.LookupValues and m.Tenant.
 func (s *Snapshot) Route(source *Source, m *Message) {
-	m.Routes, m.Headers = nil, m.Headers.withFailures(nil)
+	m.Routes = nil
+	m.Headers = m.Headers.withFailures(nil)
 	s.readKeys(source.ID, m)
 	hasExpression := false
 	s.subscribers(source.Name, m.MessageType, func(h *Handler) {

@@ -302,7 +302,8 @@ func (t *Timeline) addOutcome(o OutcomeEntry) {
 		e.Kind = EventUnrouted
 		e.Detail = "no handler was subscribed when the message arrived"
 	case Duplicate:
-		e.Kind, e.Detail = EventDuplicate, fmt.Sprintf("message %d has the same business key", o.DupOf)
+		e.Kind = EventDuplicate
+		e.Detail = fmt.Sprintf("message %d has the same business key", o.DupOf)
 	case Done:
 		e.Kind = EventDone
 		if o.LateAfter != 0 {
@@ -331,7 +332,8 @@ func (t *Timeline) addOutcome(o OutcomeEntry) {
 func (t *Timeline) addAct(a AuditEntry) {
 	e := Event{At: a.At, Kind: EventActed, Detail: string(a.Action), Actor: a.Actor, Job: a.Job}
 	if a.HandlerID != 0 {
-		e.Delivery, e.Handler = DeliveryID{Message: a.Message, Handler: a.HandlerID}, t.handler(a.HandlerID)
+		e.Delivery = DeliveryID{Message: a.Message, Handler: a.HandlerID}
+		e.Handler = t.handler(a.HandlerID)
 	}
 	t.add(e)
 }
@@ -392,7 +394,9 @@ func (t *Timeline) addLive(d DeliveryState, attempts []AttemptEntry) {
 		t.addParked(e, attempts)
 		return
 	case Pending, Failed:
-		e.At, e.Kind, e.Detail = d.NextRetryTime, EventDue, fmt.Sprintf("retry %d of %d", d.RetryCount, d.MaxRetryCount)
+		e.At = d.NextRetryTime
+		e.Kind = EventDue
+		e.Detail = fmt.Sprintf("retry %d of %d", d.RetryCount, d.MaxRetryCount)
 		if d.RetryCount == 0 {
 			e.Detail = "the first attempt"
 		}

@@ -24,7 +24,9 @@ func (s *Server) Accept(ctx context.Context, source *inbox.Source, messages []in
 	for i := range messages {
 		m := &messages[i]
 		sum := sha256.Sum256(m.Body)
-		m.SourceID, m.BodyHash, m.Headers = source.ID, [16]byte(sum[:16]), keptHeaders(m.Headers)
+		m.SourceID = source.ID
+		m.BodyHash = [16]byte(sum[:16])
+		m.Headers = keptHeaders(m.Headers)
 		m.TypeRule = messagetype.UnknownRule
 		scopeBizKey(source, m)
 		submitted.bytes += len(m.Body)

@@ -223,7 +223,8 @@ func stripIndexed(h http.Header, texts []string) {
 	for name, values := range h {
 		for _, value := range values {
 			owners = append(owners, slices.Repeat([]int{len(names)}, len(value))...)
-			joined, names = append(joined, value...), append(names, name)
+			joined = append(joined, value...)
+			names = append(names, name)
 		}
 	}
 	index := suffixarray.New(joined)

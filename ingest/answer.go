@@ -133,7 +133,8 @@ func rejectionDetail(err error) string {
 // reject quarantines and answers a request that failed verification. The answer reveals at most the general reason,
 // never the expected value.
 func (s *Server) reject(w http.ResponseWriter, r *http.Request, in *ingress, request *providers.Request, err error) {
-	name, reason := in.source.Name, rejectionReason(err)
+	name := in.source.Name
+	reason := rejectionReason(err)
 	s.quarantineRequest(r, in, request, string(reason))
 	if reason == providers.KeyUnavailable {
 		s.fail(w, r, in, string(reason), err)

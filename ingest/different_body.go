@@ -95,7 +95,8 @@ func (s *Server) storeApart(submitted *submission, onlyTypes bool, traffic *coun
 			continue
 		}
 		if own, _, allowed := submitted.messages[i].Separate(row); allowed {
-			apart.messages, places = append(apart.messages, own), append(places, i)
+			apart.messages = append(apart.messages, own)
+			places = append(places, i)
 			apart.bytes += len(own.Body)
 		}
 	}

@@ -42,7 +42,8 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 		s.metrics.leftOut.WithLabelValues(in.source.Name, "rate_limited").Inc()
 		return
 	}
-	sp, answerBy := s.cfg.Spool, time.Now().Add(cmp.Or(in.deadline, s.cfg.CommitTimeout))
+	sp := s.cfg.Spool
+	answerBy := time.Now().Add(cmp.Or(in.deadline, s.cfg.CommitTimeout))
 	limit := time.Until(answerBy) / 3
 	spoolFirst := sp != nil && (sp.DatabaseDown() || sp.MayOvertake(time.Until(answerBy)))
 	limit = min(limit, time.Until(answerBy)/2)
@@ -95,7 +96,8 @@ func (q *quarantine) writeNow(in *ingress, kept inbox.Quarantined, size int64, l
 	case q.bytes+size > 2*queueBytes: // forged requests can fill only half of this
 		why = "queue_full"
 	default:
-		q.waiting, q.waiters = append(q.waiting, kept), append(q.waiters, written)
+		q.waiting = append(q.waiting, kept)
+		q.waiters = append(q.waiters, written)
 		q.weight = q.weight + size
 		q.bytes = q.bytes + size
 	}

@@ -49,7 +49,8 @@ func cutSegment(path string) (segment, rest string) {
 // splitPath divides what follows the source's name into the path token and the escaped further path. Both are
 // unchecked.
 func (in *ingress) splitPath(r *http.Request) (token, further string) {
-	token, further = chi.URLParam(r, "token"), chi.URLParam(r, restParameter)
+	token = chi.URLParam(r, "token")
+	further = chi.URLParam(r, restParameter)
 	if len(in.access.tokens) > 0 {
 		return token, further
 	}

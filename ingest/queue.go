@@ -83,7 +83,8 @@ const readBytes = 32 << 20
 // and the database are idle in the meantime. It stops early after readBytes, or after a message whose verification key
 // is unavailable.
 func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
-	all, path := make([]queued, len(batch)), inbox.SourcePath(in.source.Name)
+	all := make([]queued, len(batch))
+	path := inbox.SourcePath(in.source.Name)
 	for i, m := range batch {
 		all[i].request = &providers.Request{Method: http.MethodPost, Path: path, Header: m.Header, Body: m.Body, Now: now}
 		all[i].original = m.Original
@@ -182,7 +183,8 @@ func (s *Server) quarantineMessage(ctx context.Context, in *ingress, kept inbox.
 // describeQueued returns the quarantine record for a queue message.
 func (s *Server) describeQueued(in *ingress, q queued, reason string) inbox.Quarantined {
 	kept := describe(in, q.request, netip.Addr{}, reason)
-	kept.Held, kept.Position = true, q.request.Header.Get(inbox.HeaderQueuePosition)
+	kept.Held = true
+	kept.Position = q.request.Header.Get(inbox.HeaderQueuePosition)
 	// The head is stored only if there is an encryption key. So the producer's original headers also go into Headers,
 	// without secrets, as a fallback.
 	line, headers, _ := bytes.Cut(kept.Head, []byte("\r\n"))

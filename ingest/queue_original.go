@@ -27,7 +27,8 @@ func (s *submission) keepOriginal(original *inbox.QueueOriginal, body []byte, it
 	for i := range s.messages {
 		m := &s.messages[i]
 		if i == 0 || !bytes.Equal(m.Headers, plain) {
-			plain, noted = m.Headers, m.Headers.WithOriginal(original)
+			plain = m.Headers
+			noted = m.Headers.WithOriginal(original)
 		}
 		m.Headers = noted
 	}

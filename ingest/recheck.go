@@ -161,7 +161,8 @@ func (c *Recheck) read(
 		head = append([]byte("\r\n"), q.Headers...)
 	}
 	request := parseRequest(head, q.Body, q.ReceivedAt) // against a later time, its timestamps would be too old
-	request.Method, request.URL = cmp.Or(q.Method, request.Method), source.URL(c.PublicURL, request.Path, request.RawQuery)
+	request.Method = cmp.Or(q.Method, request.Method)
+	request.URL = source.URL(c.PublicURL, request.Path, request.RawQuery)
 	if source.TakesRequests() {
 		request.BodyLimit = bodyLimit(source, verifier, cmp.Or(c.BodyLimit, defaultBodyLimit))
 	}

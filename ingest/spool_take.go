@@ -86,7 +86,9 @@ func spooledSubmission(r *spool.Request, in *ingress, now time.Time) *submission
 	}
 	for i := range s.messages {
 		m := &s.messages[i]
-		m.SourceID, m.ReceivedAt, m.Headers = in.source.ID, receivedAt, m.Headers.WithSpooled(now.Sub(r.ArrivedAt))
+		m.SourceID = in.source.ID
+		m.ReceivedAt = receivedAt
+		m.Headers = m.Headers.WithSpooled(now.Sub(r.ArrivedAt))
 		if r.Whole {
 			m.Body = r.Body
 		}

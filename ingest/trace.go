@@ -21,7 +21,8 @@ func (s *Server) startCommit(receipt trace.Span, messages []inbox.Message) trace
 	for i := range messages {
 		m := &messages[i]
 		if i == 0 || !bytes.Equal(m.Headers, plain) {
-			plain, noted = m.Headers, m.Headers.WithTrace(traceparent)
+			plain = m.Headers
+			noted = m.Headers.WithTrace(traceparent)
 		}
 		m.Headers = noted
 	}

@@ -121,7 +121,9 @@ func (t *requestTrace) route() string {
 // describe sets the span's attributes. It omits the query, the headers and any part of the path except a registered
 // source's name, because all of these can hold secrets.
 func (t *requestTrace) describe() {
-	r, route, status := t.request, t.route(), cmp.Or(t.status, http.StatusOK)
+	r := t.request
+	route := t.route()
+	status := cmp.Or(t.status, http.StatusOK)
 	scheme := "http"
 	path := inbox.SourcePath(cmp.Or(t.source, spans.Redacted))
 	if r.TLS != nil {

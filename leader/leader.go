@@ -141,7 +141,8 @@ func (l *Leader) renewLease(ctx context.Context) error {
 			periodic.Task{Name: "partitions", Timeout: turnTimeout, Step: l.makePartitions},
 			periodic.Task{Name: "listeners", Timeout: turnTimeout, Every: expireEvery, Do: l.expireListeners},
 			periodic.Task{Name: "counts", Timeout: turnTimeout, Step: func(ctx context.Context) (time.Duration, error) {
-				started, err := time.Now(), l.count(ctx)
+				started := time.Now()
+				err := l.count(ctx)
 				return min(time.Until(Paced(started))+leaderTurn, countAtLeast), err
 			}})
 	}

@@ -61,7 +61,8 @@ func (m *Monitor) Run(ctx context.Context) error {
 	reset := func() { m.metrics.latest.Store(nil) }
 	periodic.Lead(ctx, m.cfg.Logger, m.cfg.Leading, reset, periodic.Task{
 		Name: "health", Timeout: assessTimeout, Step: func(ctx context.Context) (time.Duration, error) {
-			started, err := time.Now(), m.turn(ctx)
+			started := time.Now()
+			err := m.turn(ctx)
 			return min(max(assessEvery, 500*time.Since(started)), assessAtLeast), err // use about 0.2% of the time
 		},
 	})

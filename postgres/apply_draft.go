@@ -95,7 +95,8 @@ func (d *Draft) Source(_ context.Context, name string) (*inbox.Source, error) {
 		return nil, inbox.ErrNotFound
 	}
 	s := *d.sources[name]
-	s.Secrets, s.SecretInfo = slices.Clone(s.Secrets), slices.Clone(s.SecretInfo)
+	s.Secrets = slices.Clone(s.Secrets)
+	s.SecretInfo = slices.Clone(s.SecretInfo)
 	return &s, nil
 }
 
@@ -105,7 +106,8 @@ func (d *Draft) Handler(_ context.Context, name string) (*inbox.Handler, error) 
 		return nil, inbox.ErrNotFound
 	}
 	h := *d.handlers[name]
-	h.Secrets, h.SecretInfo = slices.Clone(h.Secrets), slices.Clone(h.SecretInfo)
+	h.Secrets = slices.Clone(h.Secrets)
+	h.SecretInfo = slices.Clone(h.SecretInfo)
 	return &h, nil
 }
 

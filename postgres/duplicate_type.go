@@ -85,7 +85,9 @@ func compareTypes(
 		m, s := &batch[f.no], &stored[f.no]
 		isFetched := isZeroHash(f.hash) || isZeroHash(m.BodyHash[:])
 		if m.TypeRule != nil && !s.DifferentBody && !isFetched && !bytes.Equal(f.typeHash, typeHash(m)) {
-			nos, s.DifferentBody, s.OtherType = append(nos, f.no), true, verdictOnOtherType(m)
+			nos = append(nos, f.no)
+			s.DifferentBody = true
+			s.OtherType = verdictOnOtherType(m)
 		}
 	}
 	if len(nos) == 0 {

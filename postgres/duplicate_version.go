@@ -95,7 +95,8 @@ type storedEvent struct {
 }
 
 func (e *storedEvent) add(messageID, version string) {
-	e.messageIDs, e.versions = append(e.messageIDs, messageID), append(e.versions, version)
+	e.messageIDs = append(e.messageIDs, messageID)
+	e.versions = append(e.versions, version)
 }
 
 // refuseKnownVersions gives a copy its first message's id back, unless its version is new. The insert then reports it
@@ -129,7 +130,8 @@ func refuseKnownVersions(ctx context.Context, tx pgx.Tx, p *params) error {
 		return err
 	}
 	for _, no := range nos {
-		m, e := &batch[no], events[firstOf(&no)]
+		m := &batch[no]
+		e := events[firstOf(&no)]
 		isRetry := slices.Contains(e.messageIDs, m.MessageID)
 		firstIsGone := !slices.Contains(e.numbers, firstOf(&no))
 		if isRetry || firstIsGone {

@@ -138,7 +138,8 @@ func (in *insertion) read(columns [][]byte) {
 	m.ReceivedAt = row.receivedAt
 	for i := range m.Routes {
 		if r := &m.Routes[i]; r.HandlerID == row.handler {
-			r.ClaimSeq, r.LaneKey = row.claimSeq, in.params.db.sourceKeys.LaneKey(m)
+			r.ClaimSeq = row.claimSeq
+			r.LaneKey = in.params.db.sourceKeys.LaneKey(m)
 		}
 	}
 }

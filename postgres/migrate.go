@@ -272,7 +272,8 @@ func openMigrations(ctx context.Context, url string, files fs.FS) (*migrationPoo
 	}
 	cfg.OnNotice = closeIfUnconfirmed
 	cfg.DefaultQueryExecMode = pg.Planned
-	db, password := &migrationPool{}, dsn.PasswordOf(ctx)
+	db := &migrationPool{}
+	password := dsn.PasswordOf(ctx)
 	db.sessions.kind.Store(int32(sessions))
 	db.DB = stdlib.OpenDB(*cfg, stdlib.OptionAfterConnect(db.connected),
 		stdlib.OptionBeforeConnect(func(ctx context.Context, cfg *pgx.ConnConfig) error {

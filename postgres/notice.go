@@ -89,9 +89,11 @@ func (db *DB) store(ctx context.Context, tx pgx.Tx, notices []inbox.Notice) erro
 		if err != nil {
 			return err
 		}
-		messages, snapshot := make([]inbox.Message, len(notices)), db.snapshots.Load().Current()
+		messages := make([]inbox.Message, len(notices))
+		snapshot := db.snapshots.Load().Current()
 		for i, n := range notices {
-			n.At, n.Host = notices[0].At.UTC(), hostOf(snapshot, n.Handler)
+			n.At = notices[0].At.UTC()
+			n.Host = hostOf(snapshot, n.Handler)
 			body, err := json.Marshal(n)
 			if err != nil {
 				return err
@@ -151,7 +153,8 @@ func (db *DB) notifyParked(ctx context.Context, tx pgx.Tx, statuses map[inbox.De
 	var ids, handlers []int64
 	for id, status := range statuses {
 		if status == inbox.ManualRequired {
-			ids, handlers = append(ids, id.Message), append(handlers, id.Handler)
+			ids = append(ids, id.Message)
+			handlers = append(handlers, id.Handler)
 		}
 	}
 	if len(ids) == 0 || !db.hasSubscriber(inbox.NoticeParked) {

@@ -46,8 +46,10 @@ func (db *DB) scopeBizKeys(ctx context.Context, conn pg.Conn, batch []inbox.Mess
 	for i := range batch {
 		m := &batch[i]
 		if m.BizKey != "" && m.Tenant != "" && m.BizScope == "" && db.sourceKeys.Of(m.SourceID).BizPerTenant {
-			scoped, scopes = append(scoped, m), append(scopes, strconv.FormatInt(m.SourceID, 10))
-			types, keys = append(types, m.MessageType), append(keys, m.BizKey)
+			scoped = append(scoped, m)
+			scopes = append(scopes, strconv.FormatInt(m.SourceID, 10))
+			types = append(types, m.MessageType)
+			keys = append(keys, m.BizKey)
 		}
 	}
 	if len(scoped) == 0 {

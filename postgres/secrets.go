@@ -74,7 +74,8 @@ func (db *DB) openSecrets(
 			}
 		}
 		known.Secret = db.open(text, kind+name)
-		secrets, info = append(secrets, known.Secret), append(info, known)
+		secrets = append(secrets, known.Secret)
+		info = append(info, known)
 	}
 	return inForce(secrets, info, stored.now)
 }

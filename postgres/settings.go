@@ -35,7 +35,8 @@ func storedSource(s *inbox.Source) []inbox.Setting {
 	}
 	stored.LookupKeys = append([]string{}, s.LookupKeys...)
 	stored.IgnoreUnrouted = append([]string{}, s.IgnoreUnrouted...)
-	stored.OnGap, stored.GapTypes = cmp.Or(s.OnGap, inbox.OnGapReport), append([]string{}, s.GapTypes...)
+	stored.OnGap = cmp.Or(s.OnGap, inbox.OnGapReport)
+	stored.GapTypes = append([]string{}, s.GapTypes...)
 	if s.APIConfig == nil {
 		stored.APIConfig = map[string]string{}
 	}

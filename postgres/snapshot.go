@@ -160,7 +160,8 @@ func (db *DB) readVersion(ctx context.Context) (version int64, installation stri
 	}
 	// The database has read its clock at some time during the query. The known offset stays if it fits that, so a slow
 	// query doesn't move the instance's time.
-	least, most := time.Until(now), now.Sub(asked)
+	least := time.Until(now)
+	most := now.Sub(asked)
 	db.clockOffset.Store(min(max(db.clockOffset.Load(), int64(least)), int64(most)))
 	return version, installation, now, nil
 }
@@ -245,7 +246,8 @@ func (db *DB) scanHandler(row pgx.CollectableRow) (*inbox.Handler, error) {
 	h.Credentials = db.openCredentials(handlerCredentials+h.Name, credentials)
 	h.URL, h.SecretURL = db.openURL(handlerURLs, h.Name, storedURL{withoutHiddenPrefix(h.URL), sealedURL}, h.Credentials)
 	if h.Pull {
-		h.URL, h.PolledAt = "", pg.OrZero(polledAt)
+		h.URL = ""
+		h.PolledAt = pg.OrZero(polledAt)
 	}
 	h.SecretFault = db.handlerFault(&h)
 	return &h, err

@@ -158,7 +158,8 @@ func (db *DB) changeSource(
 			return err
 		}
 		before := *source
-		before.Secrets, before.APIConfig = slices.Clone(source.Secrets), maps.Clone(source.APIConfig)
+		before.Secrets = slices.Clone(source.Secrets)
+		before.APIConfig = maps.Clone(source.APIConfig)
 		was := auditSource(source, source)
 		refused = edit(source, now)
 		if refused != nil {

@@ -122,7 +122,8 @@ func (p *Processor) findLate(ctx context.Context, b *batch, messages map[int64]*
 	)
 	for _, c := range b.claims {
 		if event := b.snapshot.Handler(c.Handler).InOrder(messages[c.Message]); event.Key != "" {
-			claims, events = append(claims, c), append(events, event)
+			claims = append(claims, c)
+			events = append(events, event)
 		}
 	}
 	if len(claims) > 0 {
@@ -244,7 +245,8 @@ func (p *Processor) mustWait(b *batch, handler int64) bool {
 // limitAge parks a failed delivery if its message would be older than the handler's MaxAge at the next attempt.
 func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
 	if h.MaxAge > 0 && !r.Early && !r.Excused && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > h.MaxAge {
-		r.Verdict, r.Error = inbox.VerdictPermanent, inbox.ErrorText("too old for another attempt; "+r.Error)
+		r.Verdict = inbox.VerdictPermanent
+		r.Error = inbox.ErrorText("too old for another attempt; " + r.Error)
 	}
 }
 

@@ -164,7 +164,8 @@ func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 		b.reset(false)
 		return true
 	case b.open:
-		r.Uncounted, b.requestFailed = true, !b.requested.IsZero()
+		r.Uncounted = true
+		b.requestFailed = !b.requested.IsZero()
 		b.fail(r)
 		return false
 	}
@@ -186,7 +187,8 @@ func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 // fail opens the breaker and starts the pause before the next trial.
 func (b *breaker) fail(r *inbox.Result) {
 	b.reset(true)
-	b.reason, b.trialAt = r.Error, time.Now().Add(b.settings.Pause)
+	b.reason = r.Error
+	b.trialAt = time.Now().Add(b.settings.Pause)
 	b.untriedAt = time.Now().Add(retries.UntriedEvery)
 }
 

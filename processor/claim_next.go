@@ -15,7 +15,9 @@ func hasWaitedInLane(r *inbox.Result) bool {
 // claimNext is like Express, for the statement that records results: it arranges for that to claim the next delivery
 // of their lanes. The caller must call the returned function exactly once, with nil if the statement has failed.
 func (p *Processor) claimNext(results []inbox.Result) (recorded func([]inbox.Recorded)) {
-	snapshot, started, token := p.cfg.Snapshots.Current(), time.Now(), newToken()
+	snapshot := p.cfg.Snapshots.Current()
+	started := time.Now()
+	token := newToken()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	reservations := make(map[int64]*reservation)

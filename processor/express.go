@@ -30,7 +30,8 @@ func (p *Processor) openExpress(workCtx context.Context, expressOpen bool) {
 // The caller must call the returned function exactly once, with the result of the insert. It passes nil if the insert
 // failed or its outcome is unknown. If the claims were committed anyway, the next claim statement releases them.
 func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) (stored func([]inbox.Stored)) {
-	started, token := time.Now(), newToken()
+	started := time.Now()
+	token := newToken()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	reservations := p.reserve(snapshot, messages, token)

@@ -150,7 +150,9 @@ func (p *Processor) outgoingPulled(workCtx context.Context, b *batch, deliveries
 			p.finish(b, result)
 			continue
 		}
-		built, bodies, size = append(built, d), append(bodies, sentBody(d.Claim, d.Content)), size+len(d.Content.Body)
+		built = append(built, d)
+		bodies = append(bodies, sentBody(d.Claim, d.Content))
+		size = size + len(d.Content.Body)
 	}
 	if len(built) == 0 {
 		return nil

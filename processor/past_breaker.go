@@ -61,7 +61,8 @@ func (p *Processor) claimPast(ctx, workCtx context.Context, snapshot *inbox.Snap
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ClaimTimeout) // see runClaim
 	defer cancel()
-	started, state := time.Now(), p.state(w.HandlerID)
+	started := time.Now()
+	state := p.state(w.HandlerID)
 	claims, now, err := store.ClaimPending(ctx, p.cfg.Owner, newToken(), w.Want, w.onlyProbe)
 	if err != nil {
 		p.cfg.Logger.Warn().Err(err).Msg("can't claim deliveries; retrying")

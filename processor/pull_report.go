@@ -68,11 +68,14 @@ func resultOf(h *inbox.Handler, report inbox.Report, c inbox.StoredClaim, now ti
 	case report.RetryAfter != nil:
 		r.Class, r.Delay = inbox.ClassResult, min(*report.RetryAfter, inbox.MaxRetryAfter)
 	case !report.RetryAt.IsZero():
-		r.Class, r.Delay = inbox.ClassResult, max(min(report.RetryAt.Sub(now), inbox.MaxRetryAfter), 0)
+		r.Class = inbox.ClassResult
+		r.Delay = max(min(report.RetryAt.Sub(now), inbox.MaxRetryAfter), 0)
 	case report.ResponseStatus != 0:
-		r.Class, r.Delay = inbox.ClassStatus, h.Backoff.Jittered(c.RetryCount)
+		r.Class = inbox.ClassStatus
+		r.Delay = h.Backoff.Jittered(c.RetryCount)
 	default:
-		r.Class, r.Delay = inbox.ClassFunction, h.Backoff.Jittered(c.RetryCount)
+		r.Class = inbox.ClassFunction
+		r.Delay = h.Backoff.Jittered(c.RetryCount)
 	}
 	if r.Class == inbox.ClassResult {
 		r.AskedFor = r.Delay

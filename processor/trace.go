@@ -199,7 +199,8 @@ func (p *Processor) traceReports(
 	var wanted []inbox.Claim
 	for i := range results {
 		if r := &results[i]; isFailure(r) && claims[r.DeliveryID].Status == inbox.Processing {
-			failed, wanted = append(failed, r), append(wanted, r.Claim)
+			failed = append(failed, r)
+			wanted = append(wanted, r.Claim)
 		}
 	}
 	if len(failed) == 0 {

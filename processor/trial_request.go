@@ -19,7 +19,9 @@ func (b *breaker) request(at time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.open && !b.trying && !at.Equal(b.requested) {
-		b.requested, b.requestFailed, b.tryUntil = at, false, time.Now().Add(b.settings.Pause)
+		b.requested = at
+		b.requestFailed = false
+		b.tryUntil = time.Now().Add(b.settings.Pause)
 	}
 }
 

@@ -86,7 +86,8 @@ func (a *answerRule) String() string {
 func (a *answerRule) Judge(r *resign.Request, answer []byte) *resign.WrongAnswer {
 	var wrong resign.WrongAnswer
 	if !meets(&Request{Body: answer}, a.accepted) && meets(&Request{Header: r.Header, Body: r.Body}, a.acceptedFor) {
-		wrong.Expected, wrong.Got = a.acceptedText, a.describe(answer)
+		wrong.Expected = a.acceptedText
+		wrong.Got = a.describe(answer)
 		if saysFail(answer) && !saysFail([]byte(wrong.Got)) {
 			wrong.Got += ", with a word for failure"
 		}

@@ -87,7 +87,8 @@ func (s *signatureSpec) compile(b *compiler) func(*requestState) Reason {
 	for i, p := range s.also {
 		also[i] = s.lines(b, p)
 	}
-	cut, whole := strings.CutPrefix, s.isWhole()
+	cut := strings.CutPrefix
+	whole := s.isWhole()
 	if s.in.isAuthorization() {
 		cut = cutScheme
 	}

@@ -267,7 +267,8 @@ func parseSheet(file string, text []byte) (*sheet, error) {
 		if name != "" {
 			at += ": variant " + name
 		}
-		variant, check := s.variants[name], &reader{sheet: at, open: s.open()}
+		variant := s.variants[name]
+		check := &reader{sheet: at, open: s.open()}
 		variant.check(check)
 		for _, key := range variant.lookupKeys {
 			if _, err := variant.parseLookupKey(key); err != nil {

@@ -108,13 +108,16 @@ func (s *spec) keyring(r *reader, b *compiler, secrets []inbox.Secret) *keyring 
 			id := ""
 			if s.signature.keyID != nil && s.signature.symmetric() { // keys.Parse reads the ids of public keys
 				if before, after, ok := strings.Cut(text, " "); ok && !strings.HasPrefix(text, "-----") {
-					id, text = before, saved.Trim(after)
+					id = before
+					text = saved.Trim(after)
 				}
 			}
 			if isEmpty(text) {
 				err = errEmptySecret
 			}
-			k.texts, k.ids, k.at = append(k.texts, text), append(k.ids, id), append(k.at, i)
+			k.texts = append(k.texts, text)
+			k.ids = append(k.ids, id)
+			k.at = append(k.at, i)
 		}
 		if err != nil {
 			fail(secretField(i), "%v", err)

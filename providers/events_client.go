@@ -163,7 +163,9 @@ func (c *eventsClient) keyRefused(status int) *EventListError {
 
 // failure classifies an answer whose status is not 200.
 func (c *eventsClient) failure(resp *http.Response, body []byte) *EventListError {
-	status, host, pause := resp.StatusCode, c.origin.Host, requestedPause(resp.Header, time.Now())
+	status := resp.StatusCode
+	host := c.origin.Host
+	pause := requestedPause(resp.Header, time.Now())
 	// GitHub answers 403 for its rate limits, too. If it names no pause, it asks for at least a minute.
 	limited := status == http.StatusTooManyRequests
 	if status == http.StatusForbidden && (pause > 0 || bytes.Contains(bytes.ToLower(body), []byte("rate limit"))) {
@@ -179,13 +181,16 @@ func (c *eventsClient) failure(resp *http.Response, body []byte) *EventListError
 	case status >= 500, status == http.StatusRequestTimeout:
 		failed = listError(ListUnavailable, "%s is unavailable (status %d)", host, status)
 	case status >= 400:
-		pause, failed = 0, listError(ListRejected, "%s rejected the request with status %d: check the config of the API "+
+		pause = 0
+		failed = listError(ListRejected, "%s rejected the request with status %d: check the config of the API "+
 			"key, the key's rights, and how far back the list goes", host, status)
 	case status >= 300:
-		pause, failed = 0, listError(ListRejected, "%s redirected the request with status %d, and inboxd follows no "+
+		pause = 0
+		failed = listError(ListRejected, "%s redirected the request with status %d, and inboxd follows no "+
 			"redirects: check the config of the API key, such as a name that has changed", host, status)
 	default:
-		pause, failed = 0, listError(ListMalformed, "%s answered with status %d instead of 200", host, status)
+		pause = 0
+		failed = listError(ListMalformed, "%s answered with status %d instead of 200", host, status)
 	}
 	failed.Status = status
 	failed.RetryAfter = pause

@@ -72,7 +72,8 @@ func (e *eventsSpec) declareEnvironment(r *reader) {
 	}
 	var names, quoted []string
 	for _, h := range e.hosts {
-		names, quoted = append(names, h.name), append(quoted, regexp.QuoteMeta(h.name))
+		names = append(names, h.name)
+		quoted = append(quoted, regexp.QuoteMeta(h.name))
 	}
 	e.configs = slices.Insert(e.configs, 0, eventsConfig{
 		named:    named{environment, "the environment of the API key, " + strings.Join(names, " or ")},

@@ -23,7 +23,8 @@ const maxEmptyPages = 100
 // If the sequence ends without an error, the list was read completely. An error is that of ctx or an *EventListError.
 // It ends the sequence, except that the caller may continue after the kind ListUnreadable.
 func (l *EventList) List(ctx context.Context, since, until time.Time) iter.Seq2[Event, error] {
-	since, until = since.Add(-time.Second), until.Add(time.Second)
+	since = since.Add(-time.Second)
+	until = until.Add(time.Second)
 	return func(yield func(Event, error) bool) {
 		if err := l.probe(ctx); err != nil {
 			yield(Event{}, err)

@@ -262,15 +262,20 @@ func (s *scanner) value(w *planNode) bool {
 	case '[':
 		kind, ok = valueArray, s.nested((*scanner).array, w)
 	case '"':
-		kind, ok = valueString, s.quoted()
+		kind = valueString
+		ok = s.quoted()
 	case 't':
-		kind, ok = valueBool, s.word("true")
+		kind = valueBool
+		ok = s.word("true")
 	case 'f':
-		kind, ok = valueBool, s.word("false")
+		kind = valueBool
+		ok = s.word("false")
 	case 'n':
-		kind, ok = valueNull, s.word("null")
+		kind = valueNull
+		ok = s.word("null")
 	default:
-		kind, ok = valueNumber, s.number()
+		kind = valueNumber
+		ok = s.number()
 	}
 	if ok && w != nil {
 		raw := s.data[start:s.pos]

@@ -34,7 +34,8 @@ func (c *Catalog) LookupKeys(src *inbox.Source) (func(*inbox.Message) []inbox.Lo
 			errs = append(errs, &inbox.InvalidError{Field: fmt.Sprintf("lookup_keys[%d]", i), Detail: err.Error()})
 			continue
 		}
-		keys, readers = append(keys, key), append(readers, t.compile(b))
+		keys = append(keys, key)
+		readers = append(readers, t.compile(b))
 		used = append(used, t)
 	}
 	stored := s.newStoredReader(used, src.Secrets)

@@ -112,7 +112,8 @@ func (s *keyScheme) matches(c *requestState) Reason {
 	if err != nil {
 		return refusal(err)
 	}
-	reason, digest := SignedPartMissing, keys.NewDigest(s.algorithm(c))
+	reason := SignedPartMissing
+	digest := keys.NewDigest(s.algorithm(c))
 	for _, signed := range s.signed {
 		digest.Reset()
 		if !signed(c, digest) {
@@ -213,7 +214,9 @@ func newWeChatPayScheme(k *keyring) scheme {
 	read := func(name string) textReader {
 		return place{kind: inJSON, path: []step{{"resource", -1}, {name, -1}}}.compile(k.build)
 	}
-	s.nonce, s.associated, s.sealed = read("nonce"), read("associated_data"), read("ciphertext")
+	s.nonce = read("nonce")
+	s.associated = read("associated_data")
+	s.sealed = read("ciphertext")
 	for _, key := range s.keys {
 		if _, err := keys.SealWeChatPay([]byte(key), strings.Repeat("0", 12), "", nil); err != nil {
 			k.fail("secrets", "have an apiv3_key that is not 32 characters long")

@@ -71,7 +71,8 @@ func (v *Verifier) queryRules(src *inbox.Source, inID bool) queryRules {
 			q.ignored = appendParameters(q.ignored, places...)
 		}
 	}
-	q.data, q.ignored = sortedSet(q.data), sortedSet(q.ignored)
+	q.data = sortedSet(q.data)
+	q.ignored = sortedSet(q.ignored)
 	if inID {
 		q.wholeInID = s.signsNothing() || s.isSigned(place{kind: inQuery}) // without a name, only a signed URL covers it
 		for _, name := range q.data {
@@ -146,14 +147,18 @@ func (q *queryRules) addTo(items []Item, c *requestState) {
 			}
 		}
 	}
-	query, remarks, inID := strings.Join(stored, "&"), droppedRemarks(dropped), q.hashForID(compared, c)
+	query := strings.Join(stored, "&")
+	remarks := droppedRemarks(dropped)
+	inID := q.hashForID(compared, c)
 	hash := hashParameters(compared)
 	hashWithDoubtful := hashParameters(append(compared, doubtful...))
 	isBlank := (&inbox.Message{Body: c.req.Body}).HasBlankBody()
 	for i := range items {
 		item := &items[i]
 		item.KeptPath = c.req.KeptPath
-		item.Query, item.QueryHash, item.Remarks = query, hash, append(item.Remarks, remarks...)
+		item.Query = query
+		item.QueryHash = hash
+		item.Remarks = append(item.Remarks, remarks...)
 		if item.Derived || isBlank {
 			// A token may be all that distinguishes two payments. Then the second must be quarantined, not forgotten.
 			item.QueryHash = hashWithDoubtful

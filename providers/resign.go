@@ -46,7 +46,8 @@ func (s *spec) resignScheme() resign.Scheme {
 	case sig.scheme == "none", sig.scheme == "":
 		scheme.Kind = resign.Nothing
 	case sig.scheme == "token":
-		scheme.Kind, scheme.HasPing = resign.PlainSecret, sig.in != nil && !sig.in.isOfBody()
+		scheme.Kind = resign.PlainSecret
+		scheme.HasPing = sig.in != nil && !sig.in.isOfBody()
 		if sig.in != nil && sig.in.kind == inQuery {
 			scheme.Parameter = sig.in.name
 		}

@@ -51,7 +51,8 @@ func (s *resigner) compileOthers(src *inbox.Source) error {
 			return errors.Join(r.errs...)
 		}
 		signer := newResigner(v, src)
-		signer.isOther, signer.when = true, compileAll(v.build, other.when)
+		signer.isOther = true
+		signer.when = compileAll(v.build, other.when)
 		s.others = append(s.others, signer)
 	}
 	return nil

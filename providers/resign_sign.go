@@ -99,7 +99,9 @@ func (s *resigner) signWith(r *resign.Request, keys [][]signingKey, mask bool, n
 			if plain && mask {
 				signatures = []string{"***"}
 			}
-			made, parts, texts = append(made, signatures...), append(parts, part), append(texts, field.text(sig, signatures))
+			made = append(made, signatures...)
+			parts = append(parts, part)
+			texts = append(texts, field.text(sig, signatures))
 		}
 		return err == nil
 	})
@@ -134,7 +136,8 @@ func secretForms(secret string) (forms []string) {
 	if scheme, rest, ok := strings.Cut(secret, " "); ok {
 		parts = append(parts, rest)
 		if decoded, err := base64.StdEncoding.DecodeString(rest); err == nil && strings.EqualFold(scheme, "Basic") {
-			secret, parts = string(decoded), append(parts, string(decoded))
+			secret = string(decoded)
+			parts = append(parts, string(decoded))
 		}
 	}
 	if _, password, ok := strings.Cut(secret, ":"); ok {

@@ -164,7 +164,8 @@ func quoteFor(contentType string) func(string) string {
 func (v *Verifier) sign(r *Request, opened []byte, forged bool) error {
 	c := &requestState{opened: opened}
 	c.begin(r)
-	sig, quote := v.spec.signature, quoteFor(r.Header.Get("Content-Type"))
+	sig := v.spec.signature
+	quote := quoteFor(r.Header.Get("Content-Type"))
 	set := func(p place, text string) {
 		switch p.kind {
 		case inHeader:

@@ -297,7 +297,9 @@ func (k *keyring) addOtherKeys() (added [][]byte) {
 		for _, format := range k.spec.signature.otherKeys {
 			if key, err := hmacKeys[format](text); err == nil {
 				added = append(added, key)
-				k.texts, k.ids, k.at = append(k.texts, text), append(k.ids, k.ids[i]), append(k.at, k.at[i])
+				k.texts = append(k.texts, text)
+				k.ids = append(k.ids, k.ids[i])
+				k.at = append(k.at, k.at[i])
 			}
 		}
 	}

@@ -33,7 +33,8 @@ func (s *spec) unsignedUses() []unsignedUse {
 		p = p.operand()
 		at, known := byPlace[p.String()]
 		if !known {
-			at, uses = len(uses), append(uses, unsignedUse{place: p})
+			at = len(uses)
+			uses = append(uses, unsignedUse{place: p})
 			byPlace[p.String()] = at
 		}
 		if !slices.Contains(uses[at].keys, key) {

@@ -20,7 +20,8 @@ func (v *Verifier) TypeRule(part bool) *messagetype.Rule {
 
 // compileTypeRule returns nil unless the type depends on a header. Bodies and queries are compared anyway.
 func (v *Verifier) compileTypeRule(of identitySpec, readType textReader) *messagetype.Rule {
-	s, id := &v.spec, fnv.New32a()
+	s := &v.spec
+	id := fnv.New32a()
 	var places []place
 	for _, t := range of.messageType {
 		places = append(places, t.places()...)

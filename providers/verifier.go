@@ -328,7 +328,8 @@ func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reaso
 			item.BizScope = v.spec.identity.bizKey.scope
 		}
 	}
-	item.Remarks, item.Scan = c.remarks, v.keepScan(c)
+	item.Remarks = c.remarks
+	item.Scan = v.keepScan(c)
 	return item, ""
 }
 

@@ -189,7 +189,8 @@ func (r *workerRun) process(runCtx context.Context, item pulled.Delivery) result
 	if err == nil {
 		return res
 	}
-	res.Result, res.Reason = "retry", truncate(err.Error())
+	res.Result = "retry"
+	res.Reason = truncate(err.Error())
 	switch chosen, ok := errors.AsType[*resultError](err); {
 	case ok && chosen.permanent:
 		res.Result = "permanent"
@@ -226,10 +227,12 @@ func (r *workerRun) call(ctx context.Context, item pulled.Delivery) (err error) 
 // it, because otherwise finished work would be delivered again.
 func (r *workerRun) reportResults(ctx context.Context) {
 	for first := range r.results {
-		batch, size := []result{first}, first.maxSize()
+		batch := []result{first}
+		size := first.maxSize()
 		for len(batch) < maxItems && size < maxRequest && len(r.results) > 0 {
 			next := <-r.results
-			batch, size = append(batch, next), size+next.maxSize()
+			batch = append(batch, next)
+			size = size + next.maxSize()
 		}
 		// A request may name a delivery only once; see claimBatches.
 		start := 0

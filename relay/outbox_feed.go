@@ -130,7 +130,8 @@ func (o *outboxFeed) check(ctx context.Context) {
 // report updates the outbox's metrics and stored state, and notifies operators of parked tasks.
 func (o *outboxFeed) report(ctx context.Context) {
 	o.check(ctx)
-	name, problem := o.source.Name, o.problem.Load()
+	name := o.source.Name
+	problem := o.problem.Load()
 	o.metrics.up.WithLabelValues(name).Set(meter.OneIf(o.blockedBy() == ""))
 	started := time.Now()
 	if started.Before(o.countAt) {

@@ -179,7 +179,8 @@ func (r *relay) Messages(ctx context.Context, claims []inbox.Claim) (map[int64]*
 			g = &group{done: make(chan struct{})}
 			byKey[m.OrderingKey] = g
 		}
-		g.messages, g.tasks = append(g.messages, *m), append(g.tasks, c.Message)
+		g.messages = append(g.messages, *m)
+		g.tasks = append(g.tasks, c.Message)
 		groups[c.Message] = g
 	}
 	r.mu.Lock()

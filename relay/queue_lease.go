@@ -114,7 +114,8 @@ func (r *reader) awaitLease(ctx context.Context) bool {
 			return true
 		}
 		if err != nil {
-			failed, problem = time.Now(), err.Error()
+			failed = time.Now()
+			problem = err.Error()
 		}
 		r.setProblem(ctx, problem)
 		r.metrics.setUp(r.source.Name, problem == "")

@@ -59,7 +59,8 @@ func (r *reader) report(ctx context.Context) {
 	r.countAt = time.Now().Add(queueReport)
 	ctx, cancel := context.WithTimeout(ctx, queueReport)
 	defer cancel()
-	name, state := r.source.Name, inbox.QueueState{Problem: r.blockedBy()}
+	name := r.source.Name
+	state := inbox.QueueState{Problem: r.blockedBy()}
 	r.metrics.setUp(name, state.Problem == "")
 	if skipped, err := r.cfg.Queues.SkippedMessages(ctx, r.source.ID); err == nil {
 		r.metrics.skipped.WithLabelValues(name).Set(float64(skipped))

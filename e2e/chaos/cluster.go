@@ -66,7 +66,8 @@ func checkPrograms(o *options) error {
 
 // start starts all nodes. The instances deliver to the handlers at the given address.
 func (c *cluster) start(ctx context.Context, handlers string) error {
-	c.password, c.secret = rand.Text(), "whsec_"+rand.Text()
+	c.password = rand.Text()
+	c.secret = "whsec_" + rand.Text()
 	if c.options.Spool {
 		if err := c.startStorage(ctx); err != nil {
 			return err

@@ -50,7 +50,8 @@ func (h *handlers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.Fence, _ = strconv.ParseInt(r.Header.Get("Inbox-Fence"), 10, 64)
 	if number, err := strconv.Atoi(strings.TrimPrefix(r.Header.Get("Inbox-Message-Id"), "evt_")); err == nil {
 		m, sent := h.senders.message(number)
-		a.Message, a.Intact = number, sent && bytes.Equal(body.Bytes(), appendBody(body.AvailableBuffer(), number, m))
+		a.Message = number
+		a.Intact = sent && bytes.Equal(body.Bytes(), appendBody(body.AvailableBuffer(), number, m))
 	}
 	if a.Message%delayEvery == 0 {
 		time.Sleep(delay) // before the attempt is recorded, so that a message that doesn't wait for it is recorded first

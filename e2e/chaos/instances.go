@@ -55,7 +55,8 @@ func (c *cluster) inboxdEnv() []string {
 // inboxd runs a command that works on the database.
 func (c *cluster) inboxd(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, c.options.Inboxd, args...)
-	cmd.Dir, cmd.Env = c.dir, append(c.inboxdEnv(), "HOME="+filepath.Join(c.dir, "home"))
+	cmd.Dir = c.dir
+	cmd.Env = append(c.inboxdEnv(), "HOME="+filepath.Join(c.dir, "home"))
 	return output(cmd)
 }
 

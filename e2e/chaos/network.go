@@ -70,7 +70,8 @@ func (w *network) attach(ctx context.Context, n *node, port, apiPort uint16) (er
 		return err
 	}
 	w.last = w.last.Next()
-	n.Address, n.API = netip.AddrPortFrom(w.last, port), netip.AddrPortFrom(w.last, apiPort)
+	n.Address = netip.AddrPortFrom(w.last, port)
+	n.API = netip.AddrPortFrom(w.last, apiPort)
 	if err := script(ctx, []string{"ip", "-batch", "-"}, `
 		netns add %[1]s
 		link add name %[1]s type veth peer name eth0 netns %[1]s

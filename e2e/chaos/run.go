@@ -262,7 +262,8 @@ func (t *test) awaitMessages(ctx context.Context, want int) error {
 
 // awaitWhole waits until every node works, and the standbys have caught up.
 func (t *test) awaitWhole(ctx context.Context) (*whole, error) {
-	w, since := &whole{}, t.clock()
+	w := &whole{}
+	since := t.clock()
 	if err := await(ctx, "the cluster is whole", func() (err error) {
 		if err := errors.Join(t.senders.servedSince(since), t.monitor.readiness(t.instances, since, true),
 			t.monitor.health(t.instances, "healthy", "degraded"), etcdWorks(ctx, t.etcd)); err != nil {

@@ -101,7 +101,8 @@ func (s *senders) send(ctx context.Context, sender int, m checker.Message, post 
 		m.Requests++
 		requested := s.clock()
 		a := post(number, body)
-		m.Status, m.Ended = a.status, s.clock()
+		m.Status = a.status
+		m.Ended = s.clock()
 		s.mu.Lock()
 		if a.status == http.StatusOK {
 			m.Acknowledged = m.Ended
@@ -151,7 +152,8 @@ func post(ctx context.Context, client *http.Client, url, secret string, number i
 	if number := response.Header.Get("Inbox-Message"); number != "" {
 		a.id = "msg_" + number
 	}
-	a.status, a.spooled = response.StatusCode, response.Header.Get("Inbox-Spooled") == "true"
+	a.status = response.StatusCode
+	a.spooled = response.Header.Get("Inbox-Spooled") == "true"
 	return a
 }
 

@@ -24,7 +24,8 @@ func (l *loss) formerPasswords(h *inbox.Handler, m *inbox.Message) (_ *inbox.Sou
 		case info.Secret.Reference(): // one deployment can change both its value and the handler
 			cause = "its password or token is a reference, whose value may be newer"
 		case info.AddedAt.Before(l.began), info.ID == m.Headers.SecretID():
-			known.Secrets, known.SecretInfo = append(known.Secrets, info.Secret), append(known.SecretInfo, info)
+			known.Secrets = append(known.Secrets, info.Secret)
+			known.SecretInfo = append(known.SecretInfo, info)
 		}
 	}
 	if !l.hasSameURL(h) {

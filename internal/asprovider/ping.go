@@ -33,7 +33,8 @@ func (b *Builder) Ping(a Attempt) (*Request, error) {
 	r := &Request{Request: *signer.Ping(a.signedURL(), b.Clock())}
 	restoreHeaders(a.Header, signer.Headers(&r.Request))
 	maps.Copy(a.Header, r.Header)
-	r.Header, r.Query = a.Header, appendQuery(a.URL.RawQuery, r.Query)
+	r.Header = a.Header
+	r.Query = appendQuery(a.URL.RawQuery, r.Query)
 	return r, b.sign(signer, r, a, resign.Original{Trusted: true})
 }
 

@@ -118,7 +118,8 @@ func scanAttemptEntry(row pgx.CollectableRow) (e entry[inbox.AttemptEntry], err 
 	err = row.Scan(&a.Message, &a.DeliveryID.Handler, &a.Handler, &a.Source, &a.FinishedAt,
 		&a.ClaimSeq, &a.ReplayNo, &a.RetryCount, &a.Stale, &a.ResponseStatus, &duration, &class,
 		&a.Error, &a.Owner, &a.ResponseBody, &a.Extra, &e.number, &e.wanted)
-	a.Duration, a.Class = pg.OrZero(duration), inbox.Class(class)
+	a.Duration = pg.OrZero(duration)
+	a.Class = inbox.Class(class)
 	e.at = inbox.LedgerPosition{FinishedAt: a.FinishedAt, DeliveryID: a.DeliveryID, ClaimSeq: a.ClaimSeq}
 	return e, err
 }
@@ -170,7 +171,9 @@ func scanOutcomeEntry(row pgx.CollectableRow) (e entry[inbox.OutcomeEntry], err 
 		&o.FinishedAt, &result, &o.ReplayNo, &o.ClaimSeq, &o.Attempts, &o.MaxRetryCount, &o.ResponseStatus, &duration,
 		&o.LastError, &o.LateAfter, &o.SupersededBy, &answer, &e.number, &e.wanted)
 	o.ResponseBody = string(answer)
-	o.ClaimedAt, o.Duration, o.Result = pg.OrZero(claimedAt), pg.OrZero(duration), inbox.Status(result)
+	o.ClaimedAt = pg.OrZero(claimedAt)
+	o.Duration = pg.OrZero(duration)
+	o.Result = inbox.Status(result)
 	e.at = inbox.LedgerPosition{FinishedAt: o.FinishedAt, DeliveryID: o.DeliveryID, ClaimSeq: o.ClaimSeq}
 	return e, err
 }

@@ -108,7 +108,8 @@ func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.Deliver
 		)
 		err = row.Scan(&a.FinishedAt, &a.ClaimSeq, &a.ReplayNo, &a.RetryCount, &a.Stale, &a.ResponseStatus, &duration,
 			&class, &a.Error, &a.Owner, &a.ResponseBody, &a.Extra)
-		a.Duration, a.Class = pg.OrZero(duration), inbox.Class(class)
+		a.Duration = pg.OrZero(duration)
+		a.Class = inbox.Class(class)
 		return a, err
 	})
 	if err != nil {
@@ -124,7 +125,9 @@ func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.Deliver
 		)
 		err = row.Scan(&o.FinishedAt, &result, &o.ReplayNo, &o.ClaimSeq, &o.Attempts, &o.MaxRetryCount, &o.ResponseStatus,
 			&duration, &o.LastError, &o.LateAfter, &o.SupersededBy, &answer)
-		o.Duration, o.Result, o.ResponseBody = pg.OrZero(duration), inbox.Status(result), string(answer)
+		o.Duration = pg.OrZero(duration)
+		o.Result = inbox.Status(result)
+		o.ResponseBody = string(answer)
 		return o, err
 	})
 	if err != nil {
@@ -220,9 +223,12 @@ func scanDelivery(row pgx.CollectableRow) (inbox.DeliveryState, error) {
 	err := row.Scan(&d.Message, &d.DeliveryID.Handler, &status, &d.RetryCount, &d.MaxRetryCount, &nextRetry, &d.ClaimSeq,
 		&claimedAt, &leaseUntil, &d.Owner, &d.ReplayNo, &d.OrderingKey, &d.LastError, &finished, &d.ResponseStatus,
 		&duration, &d.DupOf, &d.SupersededBy, &d.LastClass, &d.LastResponseStatus, &d.Handler)
-	d.Status, d.OrderingKey = inbox.Status(status), pg.WithoutTenant(d.OrderingKey)
-	d.NextRetryTime, d.ClaimedAt = pg.OrZero(nextRetry), pg.OrZero(claimedAt)
-	d.LeaseUntil, d.FinishedAt = pg.OrZero(leaseUntil), pg.OrZero(finished)
+	d.Status = inbox.Status(status)
+	d.OrderingKey = pg.WithoutTenant(d.OrderingKey)
+	d.NextRetryTime = pg.OrZero(nextRetry)
+	d.ClaimedAt = pg.OrZero(claimedAt)
+	d.LeaseUntil = pg.OrZero(leaseUntil)
+	d.FinishedAt = pg.OrZero(finished)
 	d.Duration = pg.OrZero(duration)
 	return d, err
 }

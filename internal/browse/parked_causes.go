@@ -136,7 +136,8 @@ func (db *DB) describeCauses(ctx context.Context, within *inbox.Reach, causes []
 		if id == causes[no].Example.Message {
 			causes[no].LastError = text
 		}
-		ids, known[id] = append(ids, id), append(known[id], no)
+		ids = append(ids, id)
+		known[id] = append(known[id], no)
 		return nil
 	})
 	if err != nil {

@@ -205,7 +205,8 @@ func (db *DB) newWalk(ctx context.Context, f inbox.Filter, first, before int64) 
 		if len(w.ids) == 0 {
 			return w, false, nil
 		}
-		w.first, w.before = max(w.first, slices.Min(w.ids)), min(w.before, slices.Max(w.ids)+1)
+		w.first = max(w.first, slices.Min(w.ids))
+		w.before = min(w.before, slices.Max(w.ids)+1)
 	}
 	if !f.From.IsZero() {
 		first, err := pg.FirstAt(ctx, db.pool, f.From.Add(-pg.ClockSkew))
@@ -317,7 +318,8 @@ func scanMessageState(row pgx.CollectableRow) (*inbox.MessageState, error) {
 	)
 	err := row.Scan(&m.ID, &m.ReceivedAt, &m.SourceID, &m.MessageID, &m.MessageType, &eventTime, &m.BizKey,
 		&m.OrderingKey, &m.Tenant, &m.ContentType, &m.BodySize, &m.Source, &m.Test, &erasedAt)
-	m.EventTime, m.ErasedAt = pg.OrZero(eventTime), pg.OrZero(erasedAt)
+	m.EventTime = pg.OrZero(eventTime)
+	m.ErasedAt = pg.OrZero(erasedAt)
 	return &m, err
 }
 

@@ -41,7 +41,8 @@ func (c *IO) WarnOfMistakes(command *kong.Node) {
 		if len(flag.Envs) == 0 {
 			continue
 		}
-		name, value := flag.Envs[0], strings.Join(StringValues(flag.Target), ",")
+		name := flag.Envs[0]
+		value := strings.Join(StringValues(flag.Target), ",")
 		about := fmt.Sprintf("%s--%s (%s) contains ", c.Settings.where(name, os.Getenv(name)), flag.Name, name)
 		if comment.MatchString(value) {
 			c.noteMistake(about + `" #". systemd and Docker keep a comment as part of the value, so put it on its ` +

@@ -38,7 +38,8 @@ func TablesInWords(tables string) string {
 			inTable = false
 		case len(cells) == 1:
 		case !inTable:
-			inTable, column = true, slices.Index(cells, "STATUS")
+			inTable = true
+			column = slices.Index(cells, "STATUS")
 		case column >= 0 && column < len(cells):
 			cells[column] = InWords(cells[column])
 			lines[i] = strings.Join(cells, "\t")

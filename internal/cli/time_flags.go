@@ -207,7 +207,8 @@ func onDay(day time.Time, clock [3]int, zone *time.Location) (time.Time, error) 
 		text := candidate.Format(time.RFC3339)
 		near = append(near, text)
 		if candidate.Format(time.DateTime) == shown && (len(found) == 0 || found[0] != text) {
-			at, found = candidate, append(found, text)
+			at = candidate
+			found = append(found, text)
 		}
 	}
 	switch len(found) {

@@ -55,7 +55,9 @@ DELETE FROM accepted_finding WHERE (kind, source_id, handler_id) = (@kind, @sour
 
 // SetAccepted accepts a finding, or reopens it.
 func (s *Safeguards) SetAccepted(ctx context.Context, by inbox.Actor, m *Missing, accepted bool) error {
-	statement, action, of := insertAccepted, inbox.Action("finding.accept"), m.Subject
+	statement := insertAccepted
+	action := inbox.Action("finding.accept")
+	of := m.Subject
 	if !accepted {
 		statement, action = deleteAccepted, "finding.reopen"
 	}

@@ -39,7 +39,8 @@ func outdatedKeys(v, next providers.Variant) []string {
 
 // LookupKeyWarnings has a warning if a source changes from v to next, and keeps lookup keys that were meant for v.
 func LookupKeyWarnings(before, after *inbox.Source, v, next providers.Variant) []string {
-	keys, outdated := after.LookupKeys, outdatedKeys(v, next)
+	keys := after.LookupKeys
+	outdated := outdatedKeys(v, next)
 	kept := slices.Equal(before.LookupKeys, keys) ||
 		slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(outdated, key) })
 	all := withNewKeys(keys, v, next)

@@ -35,11 +35,13 @@ func (p *Plan) AddForNewSource(source *inbox.Source, serverLimit int64) {
 func (p *Plan) addSettings(source inbox.Source) {
 	var names, reasons []string
 	if settings := SettingsForVersions(&source); settings != nil {
-		source.Settings, names = settings, append(names, "duplicate")
+		source.Settings = settings
+		names = append(names, "duplicate")
 		reasons = append(reasons, "During an upgrade of the API version, the app gets each event once in each version.")
 	}
 	if kept := p.setup.KeepQuery; len(kept) > 0 && members(source.Settings)[keepQuery] == nil {
-		source.Settings, names = with(source.Settings, keepQuery, kept), append(names, keepQuery)
+		source.Settings = with(source.Settings, keepQuery, kept)
+		names = append(names, keepQuery)
 		reasons = append(reasons, "The app gets what it has added to the URL's query: "+strings.Join(kept, ", ")+".")
 	}
 	if names != nil {

@@ -63,7 +63,8 @@ func Review(
 			for _, m := range reviewHandler(h, plan) {
 				m.Handler, m.Subject.Handler = h.Name, h.ID
 				if !reported[m.ID()] {
-					found, reported[m.ID()] = append(found, m), true
+					found = append(found, m)
+					reported[m.ID()] = true
 				}
 			}
 		}
@@ -87,7 +88,8 @@ func reviewHandler(h *inbox.Handler, plan Plan) (found []Missing) {
 }
 
 func reviewSource(s *inbox.Source, plan Plan, has HasType) (found []Missing) {
-	v, arrived := plan.Variant, func(glob string) bool { return has(s.ID, glob) }
+	v := plan.Variant
+	arrived := func(glob string) bool { return has(s.ID, glob) }
 	if v.Decisions != "" && (len(v.DecisionTypes) == 0 || slices.ContainsFunc(v.DecisionTypes, arrived)) {
 		found = append(found, missing("answer_decides",
 			"The provider of the source "+s.Name+" acts on the answer to some requests.",

@@ -53,7 +53,8 @@ func (s *laneSteps) advance(batch *pgx.Batch, lanes []inbox.Lane, asking []inbox
 	if len(asking) == 0 {
 		return
 	}
-	next, args := asking[0].Next, pg.LaneArgs(pg.Column(asking, func(r *inbox.Result) inbox.Lane { return r.Lane() }))
+	next := asking[0].Next
+	args := pg.LaneArgs(pg.Column(asking, func(r *inbox.Result) inbox.Lane { return r.Lane() }))
 	args["leases"] = pg.Column(asking, func(r *inbox.Result) time.Duration { return r.Next.Lease })
 	args["limit"] = countedBehind
 	args["token"], args["owner"], s.next.token = uuidOf(next.Token), next.Owner, next.Token

@@ -47,7 +47,9 @@ func (s *Store) ParkStopped(ctx context.Context, tx pgx.Tx, stopped map[inbox.De
 	var texts []string
 	statuses := make(Statuses, len(stopped))
 	for id, reason := range stopped {
-		ids, handlers, statuses[id] = append(ids, id.Message), append(handlers, id.Handler), inbox.ManualRequired
+		ids = append(ids, id.Message)
+		handlers = append(handlers, id.Handler)
+		statuses[id] = inbox.ManualRequired
 		texts = append(texts, inbox.ErrorText("not sent: the handler's expression was stopped, because "+reason+
 			". Retry the delivery to send the message, or discard it"))
 	}

@@ -142,7 +142,10 @@ func (f *ruleFacts) scanLanes(rows pgx.Rows) error {
 	_, err := pgx.ForEachRow(rows, fields, func() error {
 		l := f.lanes[no-1]
 		l.spacedUntil = spacedUntil
-		l.head, l.passedBy, l.untried, l.rows = head, passedBy, untried, append(l.rows, new(r.complete()))
+		l.head = head
+		l.passedBy = passedBy
+		l.untried = untried
+		l.rows = append(l.rows, new(r.complete()))
 		if scanned > 0 {
 			l.found++
 			l.scannedTo = r.ID

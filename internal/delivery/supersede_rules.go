@@ -107,7 +107,8 @@ func (o *object) noteAttempts(ended []stateAttempt) (repeat bool) {
 		}
 	}
 	for _, a := range ended {
-		o.overlapSeq, repeat = max(o.overlapSeq, a.overlapSeq), repeat || a.before(o.accepted)
+		o.overlapSeq = max(o.overlapSeq, a.overlapSeq)
+		repeat = repeat || a.before(o.accepted)
 		for _, d := range o.deliveries {
 			if d.status == inbox.Processing && a.before(d.state) {
 				o.overlapSeq = max(o.overlapSeq, d.claimSeq)
@@ -166,7 +167,8 @@ func (o *object) reschedule(superseded map[*stateDelivery]int64, now time.Time) 
 	for _, d := range o.deliveries {
 		newest = newer(newest, d.state)
 		if d.isFresh() {
-			notBefore, place = instant.EarliestSet(notBefore, d.notBefore), instant.EarliestSet(place, d.due)
+			notBefore = instant.EarliestSet(notBefore, d.notBefore)
+			place = instant.EarliestSet(place, d.due)
 		}
 	}
 	olderIsActive := slices.ContainsFunc(o.deliveries, func(d *stateDelivery) bool {

@@ -109,7 +109,8 @@ func (db *DB) system(ctx context.Context) (*inbox.System, error) {
 	if s.Leader.ExpiresAt.After(s.At) {
 		i := slices.IndexFunc(s.Instances, func(i inbox.Instance) bool { return i.Owner == s.Leader.Owner })
 		if i < 0 {
-			i, s.Instances = 0, slices.Insert(s.Instances, 0, inbox.Instance{Owner: s.Leader.Owner})
+			i = 0
+			s.Instances = slices.Insert(s.Instances, 0, inbox.Instance{Owner: s.Leader.Owner})
 		}
 		s.Instances[i].Leading = true
 	}
@@ -173,7 +174,9 @@ func (db *DB) tables(ctx context.Context) (tables []inbox.Table, err error) {
 	)
 	scans := []any{&p.Name, &partitioned, &parent, &p.Rows.N, &p.Bytes, &p.Default, &from, &to}
 	_, err = pgx.ForEachRow(rows, scans, func() error {
-		p.Rows.Estimated, p.From, p.To = true, pg.OrZero(from), pg.OrZero(to)
+		p.Rows.Estimated = true
+		p.From = pg.OrZero(from)
+		p.To = pg.OrZero(to)
 		i := slices.IndexFunc(tables, func(t inbox.Table) bool { return t.Name == parent })
 		if parent == "" || i < 0 {
 			t := inbox.Table{Name: p.Name, Rows: p.Rows, Bytes: p.Bytes}

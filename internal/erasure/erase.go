@@ -144,7 +144,8 @@ func (e *eraser) decide(
 		item := inbox.ErasureItem{ID: m.ID, ReceivedAt: m.ReceivedAt, Source: m.Source, MessageType: m.MessageType}
 		for _, d := range unfinished {
 			if d.Message == m.ID {
-				item.Unfinished, item.Left = item.Unfinished+1, cmp.Or(item.Left, e.obstacle(d))
+				item.Unfinished = item.Unfinished + 1
+				item.Left = cmp.Or(item.Left, e.obstacle(d))
 			}
 		}
 		if item.Left == "" {
@@ -244,7 +245,8 @@ func (e *eraser) empty(ctx context.Context, tx pgx.Tx) error {
 	for _, m := range e.erasable {
 		if !m.Erased() {
 			span.Add(m.ID, m.ReceivedAt)
-			sources, headers = append(sources, m.SourceID), append(headers, m.Headers.Erased())
+			sources = append(sources, m.SourceID)
+			headers = append(headers, m.Headers.Erased())
 		}
 	}
 	var after *string

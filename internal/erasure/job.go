@@ -44,7 +44,9 @@ func (db *DB) CreateErasure(ctx context.Context, by inbox.Actor, e *inbox.Erasur
 			personal[name], *value = *value, ""
 		}
 	}
-	e.By, e.Status, e.SearchedBy = by, inbox.JobRunning, append([]string{}, slices.Sorted(maps.Keys(personal))...)
+	e.By = by
+	e.Status = inbox.JobRunning
+	e.SearchedBy = append([]string{}, slices.Sorted(maps.Keys(personal))...)
 	filter, err := json.Marshal(e.Filter.Filter)
 	if err != nil {
 		return fmt.Errorf("create an erasure: %w", err)
@@ -287,14 +289,16 @@ func (db *DB) stepErasure(ctx context.Context, job *storedErasure) error {
 // message in another step.
 func progressArgs(job *storedErasure, r inbox.ErasureReport) pgx.StrictNamedArgs {
 	var erased, discarded int
-	left, listed := job.Left, append([]int64{}, job.LeftMessages...)
+	left := job.Left
+	listed := append([]int64{}, job.LeftMessages...)
 	for _, item := range r.Messages {
 		at := slices.Index(listed, item.ID)
 		switch {
 		case item.Left == "":
 			erased, discarded = erased+1, discarded+item.Unfinished
 			if at >= 0 {
-				left, listed = left-1, slices.Delete(listed, at, at+1)
+				left = left - 1
+				listed = slices.Delete(listed, at, at+1)
 			}
 		case at < 0:
 			left++

@@ -49,7 +49,8 @@ func (e *Runner) turn(ctx context.Context) (time.Duration, error) {
 	advanced := false
 	for _, id := range running {
 		stepped, failure := e.step(ctx, id)
-		advanced, err = advanced || stepped, errors.Join(err, failure)
+		advanced = advanced || stepped
+		err = errors.Join(err, failure)
 	}
 	if !advanced {
 		return poll, err

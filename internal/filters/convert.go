@@ -42,7 +42,8 @@ func assign(to, from reflect.Value) {
 	if to.Kind() == reflect.Pointer {
 		to.Set(reflect.New(to.Type().Elem()))
 	}
-	to, from = bare(to), bare(from)
+	to = bare(to)
+	from = bare(from)
 	switch {
 	case from.Kind() == to.Kind():
 		to.Set(from.Convert(to.Type()))

@@ -150,7 +150,8 @@ func (c *check) finish(ctx context.Context, cause error) error {
 	}
 	c.Status = inbox.JobEnded
 	if cause != nil {
-		c.Status, c.Error = inbox.JobFailed, strings.ReplaceAll(cause.Error(), "\n", "; ")
+		c.Status = inbox.JobFailed
+		c.Error = strings.ReplaceAll(cause.Error(), "\n", "; ")
 	}
 	// Notices come first. If the check can't be saved, the next run sends the same ones, which are duplicates.
 	if err := c.tellFound(ctx); err != nil {

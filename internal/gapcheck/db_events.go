@@ -138,7 +138,8 @@ func (db *DB) DismissGaps(ctx context.Context, by inbox.Actor, source *inbox.Sou
 		if err != nil {
 			return err
 		}
-		n, after["events"] = tag.RowsAffected(), tag.RowsAffected()
+		n = tag.RowsAffected()
+		after["events"] = tag.RowsAffected()
 		return pg.Audit(ctx, tx, by, pg.Change{
 			Action: inbox.GapsDismiss, Object: source.Name, Source: source.ID, After: after,
 		})

@@ -109,7 +109,8 @@ func Observe(r *inbox.GapRecord, t *inbox.SourceStats, now time.Time) {
 	if resumed || (t.Silent() && r.HoleAt.Before(now.Add(t.SilentAfter-t.Quiet))) {
 		r.HoleAt = now
 		if r.RecheckAt.IsZero() && !r.AcceptedAt.IsZero() {
-			r.RecheckFrom, r.RecheckAt = r.AcceptedAt, now.Add(recheckAfter)
+			r.RecheckFrom = r.AcceptedAt
+			r.RecheckAt = now.Add(recheckAfter)
 		}
 	}
 	refusing := t.RefusedInARow >= inbox.RefusedRun
@@ -147,6 +148,7 @@ func rechecked(r *inbox.GapRecord, now time.Time) {
 	r.RecheckFrom = time.Time{}
 	r.RecheckAt = time.Time{}
 	if now.Sub(r.HoleAt) < recheckAfter {
-		r.RecheckFrom, r.RecheckAt = now.Add(-recheckAfter), r.HoleAt.Add(recheckAfter)
+		r.RecheckFrom = now.Add(-recheckAfter)
+		r.RecheckAt = r.HoleAt.Add(recheckAfter)
 	}
 }

@@ -100,7 +100,8 @@ func (c *check) compare(ctx context.Context, s *slice) error {
 
 // read pages through the list once. If the check stores events, read collects them. Otherwise it records them at once.
 func (c *check) read(ctx context.Context, s *slice, buffer *eventBuffer) error {
-	from, again := s.from, !buffer.earliest.IsZero()
+	from := s.from
+	again := !buffer.earliest.IsZero()
 	if buffer.earliest.After(from) {
 		from = buffer.earliest
 	}
@@ -133,7 +134,8 @@ func (c *check) read(ctx context.Context, s *slice, buffer *eventBuffer) error {
 		if !again && s.contains(event.Time) {
 			s.listed++
 		}
-		batch, bytes = append(batch, event), bytes+sizeOf(&event)
+		batch = append(batch, event)
+		bytes = bytes + sizeOf(&event)
 		if len(batch) == batchSize || bytes > batchBytes {
 			if err := flush(); err != nil {
 				return err

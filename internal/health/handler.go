@@ -71,7 +71,8 @@ func (v *Verdict) deliveries(h *inbox.Handler, m *HandlerFacts) {
 	}
 	v.raise(inbox.HealthHealthy)
 	since := v.lastProgress(h, m, stillFails || suspect)
-	v.Wait, v.Waited = inbox.Wait{Since: since, Count: 1}, v.now.Sub(since)
+	v.Wait = inbox.Wait{Since: since, Count: 1}
+	v.Waited = v.now.Sub(since)
 	noSuccess := !v.recent(m.DoneAt, failureDelay) || 2*len(m.sinceSuccess()) > len(m.Recent)
 	switch {
 	case stillFails, suspect && noSuccess, m.OpenBreaker != nil: // none gets through

@@ -25,7 +25,8 @@ func (w *Watcher) Heartbeat(client *http.Client, target string) periodic.Task {
 		if !w.Works() || limited(ctx, w.cfg.Store.CanNotify) != nil {
 			return reportEvery, periodic.ErrSkipped
 		}
-		started, err := time.Now(), beat(ctx, client, target)
+		started := time.Now()
+		err := beat(ctx, client, target)
 		if errors.Is(err, errUnknownCheck) {
 			w.cfg.Note(HeartbeatUnknown, started, err)
 			return heartbeatEvery / 4, err

@@ -106,7 +106,8 @@ func (a *HoldAlarm) notice(stored *copyhold.Alarm) (number int64, n inbox.Notice
 	}
 	if !stored.Held {
 		number++
-		n.Type, n.At = inbox.NoticeIncidentClosed, a.Clock().UTC()
+		n.Type = inbox.NoticeIncidentClosed
+		n.At = a.Clock().UTC()
 		n.Text = "The hold of the database " + a.Store.Address + " is lifted, so its messages are delivered."
 	}
 	n.ID = fmt.Sprintf("%s/%s/%d", n.Type, n.Incident, number)

@@ -75,7 +75,8 @@ func ReadAnswers(
 	_, err := pgx.ForEachRow(rows, fields, func() error {
 		at := slices.IndexFunc(list, func(known inbox.SourceStats) bool { return known.SourceID == s.SourceID })
 		if at < 0 {
-			at, list = len(list), append(list, s)
+			at = len(list)
+			list = append(list, s)
 		}
 		if of := list[at].Answers.Of(kind); of != nil { // otherwise it is from a later release
 			*of, list[at].Answers.At = t, now

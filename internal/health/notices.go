@@ -29,7 +29,8 @@ func (w *Watcher) announce(ctx context.Context, incidents []Incident, latest *As
 	heard := slices.ContainsFunc(w.cfg.Snapshot().Handlers, func(h *inbox.Handler) bool { return h.Incidents })
 	var changed []Incident
 	for _, i := range incidents {
-		before, now := i, w.cfg.Clock()
+		before := i
+		now := w.cfg.Clock()
 		for due := i.due(now); heard && err == nil && due != ""; due = i.due(now) {
 			if due == inbox.NoticeIncidentClosed && latest == nil {
 				break // only an assessment shows what is left

@@ -24,7 +24,8 @@ func (o *outage) follow(ctx context.Context, store IncidentStore, problems []Pro
 			if p.Since.After(o.until) {
 				*o = outage{}
 			}
-			o.since, o.until = instant.EarliestSet(o.since, p.Since), instant.Latest(o.until, p.Until)
+			o.since = instant.EarliestSet(o.since, p.Since)
+			o.until = instant.Latest(o.until, p.Until)
 		}
 	}
 	if !o.since.IsZero() {

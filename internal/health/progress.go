@@ -107,7 +107,8 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 		p        tally.Progress
 		suspects []int64
 	)
-	all, args := make(map[int64]tally.Progress), pg.WithReach(within, pgx.StrictNamedArgs{})
+	all := make(map[int64]tally.Progress)
+	args := pg.WithReach(within, pgx.StrictNamedArgs{})
 	v.Counts.Progress = all
 	rows, _ := pool.Query(ctx, readClaims, pg.Planned, args)
 	_, err := pgx.ForEachRow(rows, []any{&id, &p.Retrying, &p.LongestLease}, func() error { all[id] = p; return nil })

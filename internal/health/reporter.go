@@ -74,7 +74,8 @@ func (r *Reporter) Note(task string, started time.Time, err error) {
 		if !known || f.Over || now.Sub(f.Until) > patience {
 			f = tally.Failure{Task: task, Since: now.Add(-time.Since(started))}
 		}
-		f.Until, f.Error = now, strings.TrimRight(inbox.ErrorText(strings.TrimPrefix(err.Error(), task+": ")), ".")
+		f.Until = now
+		f.Error = strings.TrimRight(inbox.ErrorText(strings.TrimPrefix(err.Error(), task+": ")), ".")
 	case known:
 		f.Over = true
 	default:

@@ -101,7 +101,8 @@ func lossText(shared []NamedTrouble) string {
 	)
 	for _, s := range shared {
 		if s.Database {
-			refused, sources = refused+s.Affected, append(sources, s.Name)
+			refused = refused + s.Affected
+			sources = append(sources, s.Name)
 		}
 	}
 	if len(sources) > shownParts {

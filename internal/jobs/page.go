@@ -253,7 +253,8 @@ func (db *DB) MoveForJob(ctx context.Context, j *inbox.Job, page inbox.JobPage) 
 func deliveriesOf(messages []inbox.JobMessage) (ids, handlers []int64) {
 	for _, m := range messages {
 		for _, item := range m.Items {
-			ids, handlers = append(ids, m.ID), append(handlers, item.HandlerID)
+			ids = append(ids, m.ID)
+			handlers = append(handlers, item.HandlerID)
 		}
 	}
 	return ids, handlers

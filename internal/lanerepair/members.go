@@ -72,7 +72,8 @@ func (r *rebuild) members(ctx context.Context, tx pgx.Tx) (members []*member, er
 		}
 		m.from.HandlerID = m.Handler
 		m.to = m.from
-		added, key := new(m), pg.WithoutTenant(m.from.OrderingKey)
+		added := new(m)
+		key := pg.WithoutTenant(m.from.OrderingKey)
 		switch rule := r.rule(added); {
 		case key == "", rule == sourcekeys.PerTenant && key == m.from.OrderingKey:
 			unknown = append(unknown, added)

@@ -169,8 +169,10 @@ func (db *DB) store(ctx context.Context, i *Indexing, page []inbox.Message) erro
 		progress["next"], progress["reached"] = m.ID, m.ReceivedAt
 		withValues += min(len(m.LookupValues), 1)
 		for _, v := range m.LookupValues {
-			ids, times = append(ids, m.ID), append(times, m.ReceivedAt)
-			values, keys = append(values, v.Value), append(keys, v.Key)
+			ids = append(ids, m.ID)
+			times = append(times, m.ReceivedAt)
+			values = append(values, v.Value)
+			keys = append(keys, v.Key)
 		}
 	}
 	progress["with_values"] = withValues

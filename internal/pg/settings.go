@@ -19,7 +19,8 @@ type SettingColumns struct {
 func ColumnsOf(settings []inbox.Setting) SettingColumns {
 	var names, changes []string
 	for _, s := range settings {
-		names, changes = append(names, s.Name), append(changes, s.Name+" = @"+s.Name)
+		names = append(names, s.Name)
+		changes = append(changes, s.Name+" = @"+s.Name)
 	}
 	return SettingColumns{
 		Names: strings.Join(names, ", "), Values: "@" + strings.Join(names, ", @"), Changes: strings.Join(changes, ", "),

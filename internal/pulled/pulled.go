@@ -71,6 +71,8 @@ func cutBodies(text []byte) (rest []byte, bodies [][]byte) {
 		if err != nil {
 			return nil, nil
 		}
-		rest, bodies, text = append(rest, bodyField+`"`...), append(bodies, body), after
+		rest = append(rest, bodyField+`"`...)
+		bodies = append(bodies, body)
+		text = after
 	}
 }

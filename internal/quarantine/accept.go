@@ -179,7 +179,8 @@ func (a *acceptance) storeApart(
 			rest = append(rest, difference)
 			continue
 		}
-		apart, places = append(apart, own), append(places, i)
+		apart = append(apart, own)
+		places = append(places, i)
 		if i < len(a.numbers) {
 			numbers = append(numbers, a.numbers[i])
 		}

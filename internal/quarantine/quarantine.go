@@ -248,7 +248,8 @@ func Rekey(ctx context.Context, db *DB) error {
 				return nil
 			}
 			if head, err = db.keys.Seal(head, binding); err == nil {
-				ids, sealed = append(ids, id), append(sealed, head)
+				ids = append(ids, id)
+				sealed = append(sealed, head)
 			}
 			return err
 		})

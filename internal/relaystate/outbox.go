@@ -51,13 +51,15 @@ WHERE source_id = @source AND (exposed_to, revoke_sql) <> (@roles, @revoke)`
 // SaveOutboxState stores the state of a source's outbox. If the state has a Problem, only the problem is stored, and
 // only if no instance has counted the outbox recently.
 func (db *DB) SaveOutboxState(ctx context.Context, sourceID int64, o inbox.OutboxState) error {
-	statement, args := saveOutboxState, pgx.StrictNamedArgs{
+	statement := saveOutboxState
+	args := pgx.StrictNamedArgs{
 		"source": sourceID, "pending": o.Pending.N, "more_pending": o.Pending.AtLeast,
 		"oldest_due": pg.OrNullTime(o.OldestDue), "parked": o.Parked.N, "more_parked": o.Parked.AtLeast,
 		"oldest_parked": pg.OrNullTime(o.OldestParked),
 	}
 	if o.Problem != "" {
-		statement, args = saveOutboxProblem, pgx.StrictNamedArgs{
+		statement = saveOutboxProblem
+		args = pgx.StrictNamedArgs{
 			"source": sourceID, "problem": inbox.ValidText(o.Problem), "recent": outboxRecent,
 		}
 	} else if o.CountError != "" {
@@ -84,7 +86,9 @@ func OutboxStates(ctx context.Context, conn pg.Conn, within *inbox.Reach) ([]inb
 		var at, due, parked *time.Time
 		err = row.Scan(&o.Source, &at, &o.Pending.N, &o.Pending.AtLeast, &due, &o.Parked.N, &o.Parked.AtLeast, &parked,
 			&o.Problem, &o.CountError)
-		o.At, o.OldestDue, o.OldestParked = pg.OrZero(at), pg.OrZero(due), pg.OrZero(parked)
+		o.At = pg.OrZero(at)
+		o.OldestDue = pg.OrZero(due)
+		o.OldestParked = pg.OrZero(parked)
 		return o, err
 	})
 }

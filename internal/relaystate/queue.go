@@ -59,7 +59,8 @@ func (db *DB) SaveQueueState(
 		statement = saveQueueProblem
 		args = pgx.StrictNamedArgs{"source": sourceID, "problem": inbox.ValidText(q.Problem), "recent": queueRecent}
 	} else if q.CountError != "" {
-		statement, args = saveQueueCountError, pgx.StrictNamedArgs{"source": sourceID, "error": inbox.ValidText(q.CountError)}
+		statement = saveQueueCountError
+		args = pgx.StrictNamedArgs{"source": sourceID, "error": inbox.ValidText(q.CountError)}
 	}
 	if _, err = db.pool.Exec(ctx, statement, args); err == nil {
 		args = pgx.StrictNamedArgs{"source": sourceID, "most": heldLimit}
@@ -81,7 +82,9 @@ func (db *DB) QueueStates(ctx context.Context, within *inbox.Reach) ([]inbox.Que
 		var at, oldest, skipped *time.Time
 		err = row.Scan(&q.SourceID, &q.Source, &at, &q.Lag, &oldest, &q.Problem, &q.CountError, &q.Held, &q.Skipped,
 			&skipped)
-		q.At, q.Oldest, q.SkippedAt = pg.OrZero(at), pg.OrZero(oldest), pg.OrZero(skipped)
+		q.At = pg.OrZero(at)
+		q.Oldest = pg.OrZero(oldest)
+		q.SkippedAt = pg.OrZero(skipped)
 		return q, err
 	})
 	if err != nil {

@@ -55,7 +55,8 @@ func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.
 		if err != nil {
 			return err
 		}
-		sweep.Deleted, sweep.Kept = sweep.Deleted+tag.RowsAffected(), sweep.Kept+past-tag.RowsAffected()
+		sweep.Deleted = sweep.Deleted + tag.RowsAffected()
+		sweep.Kept = sweep.Kept + past - tag.RowsAffected()
 		sweep.Done = last
 		if !last {
 			return nil

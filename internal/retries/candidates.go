@@ -72,7 +72,8 @@ func (l *Lane) candidateAt(h *Handler, i int, b *barrier) candidate {
 	d := &l.Deliveries[i]
 	c := candidate{Delivery: d, conditions: b.firstAttempt}
 	if !l.countsAsFirstAttempt(h, d) {
-		c.conditions, c.awaitsAcceptance = b.retry, i > 0 && d.waitsForAcceptance(h)
+		c.conditions = b.retry
+		c.awaitsAcceptance = i > 0 && d.waitsForAcceptance(h)
 	}
 	c.waitUntil(l.due(h, d))
 	if l.wasPassed(d) {

@@ -61,7 +61,8 @@ func (r *round) mean() time.Duration { return time.Duration(r.sum / float64(max(
 func (r *round) failureRatio() float64 { return float64(r.failed) / float64(max(r.accepted, 1)) }
 
 func (r *round) standardError() float64 {
-	n, mean := float64(r.accepted), float64(r.mean())
+	n := float64(r.accepted)
+	mean := float64(r.mean())
 	return math.Sqrt(max(r.squares/n-mean*mean, 0) / n)
 }
 

@@ -181,7 +181,8 @@ func scanToken(row pgx.CollectableRow) (*inbox.OperatorToken, error) {
 	)
 	err := row.Scan(&t.ID, &t.Name, &t.Role, &t.Scope.Sources, &t.Scope.Handlers, &t.CreatedAt, &expires, &revoked,
 		&subject, &t.Groups)
-	t.ExpiresAt, t.RevokedAt = pg.OrZero(expires), pg.OrZero(revoked)
+	t.ExpiresAt = pg.OrZero(expires)
+	t.RevokedAt = pg.OrZero(revoked)
 	if subject != nil {
 		t.Subject = *subject
 	}

@@ -81,7 +81,8 @@ func (s *Spool) prepare(ctx context.Context) error {
 func (s *Spool) check(ctx context.Context, name string) (listed []string, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
-	store, content := s.cfg.Store, []byte(newID())
+	store := s.cfg.Store
+	content := []byte(newID())
 	if err := s.putPatiently(ctx, func() string { return name }, content); err != nil {
 		return nil, fmt.Errorf("write a file: %w", err)
 	}

@@ -63,7 +63,9 @@ func (s *Spool) measureTask() periodic.Task {
 		switch now := time.Now(); {
 		case now.Before(next):
 		case s.staysEmpty(last) && now.Sub(listed) < quietMeasureEvery:
-			unreported, began, next = last, now.Add(-s.since(&s.emptyAt)), now.Add(measureEvery)
+			unreported = last
+			began = now.Add(-s.since(&s.emptyAt))
+			next = now.Add(measureEvery)
 		default:
 			last, err = s.measureNow(ctx)
 			unreported, listed, began = last, now, now
@@ -92,7 +94,8 @@ func (s *Spool) leave(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
-	began, log := time.Now(), s.cfg.Logger.With().Stringer("spool", s.cfg.Store).Logger()
+	began := time.Now()
+	log := s.cfg.Logger.With().Stringer("spool", s.cfg.Store).Logger()
 	m, err := s.measureNow(ctx)
 	if err != nil {
 		log.Warn().Err(err).Int64("bytes", s.bytes.Load()).

@@ -97,7 +97,8 @@ func (s *Spool) probeTask() periodic.Task {
 			signal(s.wake)
 		}
 		brokeBefore := broke
-		down, broke = false, s.cfg.Database.AwaitBreak(ctx, probeEvery) != nil
+		down = false
+		broke = s.cfg.Database.AwaitBreak(ctx, probeEvery) != nil
 		if broke {
 			s.troubled()
 		}

@@ -108,7 +108,8 @@ func (s *Spool) runWriter(ctx context.Context) {
 			if len(batch) == 0 || w.gap < gap {
 				gap = w.gap
 			}
-			batch, size = append(batch, w), size+w.request.size()
+			batch = append(batch, w)
+			size = size + w.request.size()
 		case <-gapEnds:
 		case <-ended:
 			inFlight--

@@ -143,8 +143,10 @@ func (db *DB) readWaiting(ctx context.Context, within *inbox.Reach) ([]waiting, 
 			inbox.ManualRequired: {N: parked, AtLeast: manyParked},
 		}
 		w.ExpiredLease = inbox.Count{N: expired}
-		w.OldestDue, w.OldestParked = pg.OrZero(due), pg.OrZero(oldestParked)
-		w.oldest, w.oldestExpired = pg.OrZero(oldest), pg.OrZero(oldestExpired)
+		w.OldestDue = pg.OrZero(due)
+		w.OldestParked = pg.OrZero(oldestParked)
+		w.oldest = pg.OrZero(oldest)
+		w.oldestExpired = pg.OrZero(oldestExpired)
 		w.oldestBlocked = pg.OrZero(oldestBlocked)
 		return w, err
 	})

@@ -191,7 +191,8 @@ func (db *DB) SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.Sou
 		err = row.Scan(&s.SourceID, &s.Source, &s.Accepted, &s.Refused, &accepted, &s.Quiet, &s.SilentAfter, &s.Changed,
 			&request, &reason, &refused, &latest, &s.RefusedInARow, &s.Answers.WhileDisabled,
 			pg.Nullable(&s.Answers.LastWhileDisabled))
-		s.LastAccepted, s.LastRefused = pg.OrZero(accepted), pg.OrZero(refused)
+		s.LastAccepted = pg.OrZero(accepted)
+		s.LastRefused = pg.OrZero(refused)
 		if latest {
 			s.Refusal = &inbox.Refusal{Request: *request, For: *reason, At: *refused}
 		}

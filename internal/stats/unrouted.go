@@ -142,7 +142,8 @@ func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 	next, err := db.collectUnrouted(ctx, from)
 	reason := ""
 	if err != nil {
-		next, reason = from, pg.Advice.Explain(err).Error()
+		next = from
+		reason = pg.Advice.Explain(err).Error()
 	}
 	if !errors.Is(ctx.Err(), context.Canceled) { // a shutdown is not a failure
 		// The failure may be that ctx has timed out.

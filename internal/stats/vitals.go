@@ -94,7 +94,8 @@ func (db *DB) measureHandlers(ctx context.Context, within *inbox.Reach, v *inbox
 	v.Activity = make(map[int64]inbox.Activity)
 	rows, _ = db.pool.Query(ctx, readActivity, args)
 	_, err = pgx.ForEachRow(rows, []any{&id, &a.At, &done, &failed, &a.Recent, &a.Unanswered}, func() error {
-		a.DoneAt, a.FailedAt = pg.OrZero(done), pg.OrZero(failed)
+		a.DoneAt = pg.OrZero(done)
+		a.FailedAt = pg.OrZero(failed)
 		v.Activity[id] = a
 		return nil
 	})
@@ -124,7 +125,8 @@ func (db *DB) measureBacklogs(
 	if err != nil {
 		return err
 	}
-	v.Failures, v.Counts.Errors = latestFailures(failures), sampledErrors(failures)
+	v.Failures = latestFailures(failures)
+	v.Counts.Errors = sampledErrors(failures)
 	v.Counts.Dropped, err = db.droppedParameters(ctx, failures)
 	return err
 }

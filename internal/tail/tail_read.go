@@ -157,7 +157,8 @@ func scanNewOutcome(row pgx.CollectableRow) (*ledgerRow, error) {
 	err := row.Scan(&r.Message, &r.DeliveryID.Handler, &r.Handler, &r.SourceID, &r.Source, &r.key.At, &r.ClaimSeq,
 		&r.ReplayNo, &r.RetryCount, &r.ResponseStatus, &duration, &r.LastError, &result, &r.MaxRetryCount, &r.ReceivedAt,
 		&claimedAt, &r.OrderingKey, &r.no, &r.isWanted)
-	r.Duration, r.ClaimedAt = pg.OrZero(duration), pg.OrZero(claimedAt)
+	r.Duration = pg.OrZero(duration)
+	r.ClaimedAt = pg.OrZero(claimedAt)
 	r.Status = inbox.Status(result)
 	r.FinishedAt = r.key.At
 	r.key.ID, r.key.Handler, r.key.ClaimSeq = r.Message, r.DeliveryID.Handler, r.ClaimSeq

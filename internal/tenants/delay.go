@@ -35,7 +35,8 @@ func (u *Upkeep) applyDelays(ctx context.Context, handlers []*inbox.Handler) (mo
 	if u.seen == nil {
 		u.seen = make(map[int64]*seenHandler)
 	}
-	now, changed := time.Now(), []int64(nil)
+	now := time.Now()
+	changed := []int64(nil)
 	for _, h := range handlers {
 		if s := u.seen[h.ID]; s == nil || !s.updatedAt.Equal(h.UpdatedAt) {
 			u.seen[h.ID] = &seenHandler{updatedAt: h.UpdatedAt, seenAt: now}

@@ -281,7 +281,9 @@ func (s *mysqlStore) State(ctx context.Context, limit int) (state inbox.OutboxSt
 	err = s.query(ctx, s.db, func(row *sql.Rows) error {
 		var now, due, oldest sql.Null[int64]
 		err := row.Scan(&now, &state.Pending.N, &due, &state.Parked.N, &oldest)
-		state.At, state.OldestDue, state.OldestParked = timeOf(now), timeOf(due), timeOf(oldest)
+		state.At = timeOf(now)
+		state.OldestDue = timeOf(due)
+		state.OldestParked = timeOf(oldest)
 		state.Pending.AtLeast, state.Parked.AtLeast = state.Pending.N >= int64(limit), state.Parked.N >= int64(limit)
 		return err
 	}, mysqlCount, limit, limit)

@@ -29,7 +29,8 @@ func (s *mysqlStore) lock(ctx context.Context, tx *sql.Conn, ids []int64, condit
 		)
 		err := row.Scan(&t.id, &t.place, &token, &t.hasBizKey, &written, &due, &t.retryCount, &t.maxRetryCount)
 		copy(t.token[:], token)
-		t.written, t.due = timeOf(written), timeOf(due)
+		t.written = timeOf(written)
+		t.due = timeOf(due)
 		tasks[t.id] = t
 		return err
 	}, `

@@ -136,7 +136,9 @@ func (l *pollState) done(at time.Time, running []string, seen int64) {
 		now[xid] = from
 	}
 	before := l.at.Time
-	l.running, l.at, l.seen = now, timestamp(at.Add(-beginSlack)), seen
+	l.running = now
+	l.at = timestamp(at.Add(-beginSlack))
+	l.seen = seen
 	if at.Before(before) {
 		// The clock was set back, so the rows written in the meantime have times in the future.
 		l.at = timestamp(time.Time{})
@@ -194,11 +196,15 @@ func (s *pgStore) claim(
 			bound = timestamp(time.Time{})
 		}
 		ordered = ordered || w.HandlerID == inbox.OrderedTasks
-		tracks, free = append(tracks, w.HandlerID), append(free, int32(w.Free))
-		bounds, leases = append(bounds, bound), append(leases, w.Lease)
+		tracks = append(tracks, w.HandlerID)
+		free = append(free, int32(w.Free))
+		bounds = append(bounds, bound)
+		leases = append(leases, w.Lease)
 		for xid, since := range l.running {
-			runningTracks, running = append(runningTracks, w.HandlerID), append(running, xid)
-			runningSince, runningIDs = append(runningSince, since.at), append(runningIDs, since.id)
+			runningTracks = append(runningTracks, w.HandlerID)
+			running = append(running, xid)
+			runningSince = append(runningSince, since.at)
+			runningIDs = append(runningIDs, since.id)
 		}
 	}
 	var (

@@ -204,7 +204,8 @@ func (s *pgStore) Reclaim(
 			if ordered {
 				r.Handler = inbox.OrderedTasks
 			}
-			r.Token, r.Delay = token.Bytes, delay(r.Handler, r.RetryCount)
+			r.Token = token.Bytes
+			r.Delay = delay(r.Handler, r.RetryCount)
 			r.Verdict = inbox.VerdictRetry
 			r.Class = inbox.ClassLeaseExpired
 			r.Error = leaseExpired

@@ -100,7 +100,8 @@ func complete(m *inbox.Message, headers, contentType *string) {
 	default:
 		m.ContentType, m.Headers = *contentType, headerLines(*headers)
 	}
-	m.BizKey, m.OrderingKey = inbox.StoredKey(m.BizKey), inbox.StoredKey(m.OrderingKey)
+	m.BizKey = inbox.StoredKey(m.BizKey)
+	m.OrderingKey = inbox.StoredKey(m.OrderingKey)
 }
 
 // headerLines converts a JSON object to Headers, sorted by name and in the service's spelling. A value that isn't a

@@ -233,7 +233,8 @@ func (r *Remote) fetch(address string, limit *rate.Limiter, load load) document 
 	d.tried = now
 	d.err = err
 	if err == nil {
-		d.keys, d.due = found, now.Add(lasts)
+		d.keys = found
+		d.due = now.Add(lasts)
 	}
 	r.documents[address] = d
 	if len(r.documents) > maxDocuments {

@@ -20,7 +20,8 @@ import (
 
 // login returns the SASL mechanism, or nil if there is none, and a description of the credentials for errors.
 func login(cfg queue.Config) (who string, mechanism sasl.Mechanism, err error) {
-	c, kind := cfg.Credentials, cfg.URL.Query.Get("sasl")
+	c := cfg.Credentials
+	kind := cfg.URL.Query.Get("sasl")
 	who = "the credentials"
 	extensions, err := saslExtensions(cfg.URL)
 	switch {
@@ -30,7 +31,8 @@ func login(cfg queue.Config) (who string, mechanism sasl.Mechanism, err error) {
 	case c != nil && len(c.Headers) > 0:
 		err = &inbox.InvalidError{Field: "credentials.headers", Detail: "can't be used with a queue"}
 	case c != nil && c.Basic != nil:
-		user, password := cmp.Or(c.Basic.Username, cfg.URL.User), c.Basic.Password.Reveal()
+		user := cmp.Or(c.Basic.Username, cfg.URL.User)
+		password := c.Basic.Password.Reveal()
 		who = fmt.Sprintf("the credentials of user %q", user)
 		switch kind {
 		case "", "plain":

@@ -124,7 +124,8 @@ func (o *offsets) fetched(ctx context.Context, client *kgo.Client, response *kms
 			p.next = at(0)
 		default:
 			p.next = kgo.EpochOffset{Epoch: c.LeaderEpoch, Offset: c.Offset}
-			p.committed, p.verified = p.next, o.id.known() && label(c.Metadata) != ""
+			p.committed = p.next
+			p.verified = o.id.known() && label(c.Metadata) != ""
 		}
 		p.stored = p.next
 	}

@@ -197,7 +197,10 @@ func (r *reader) subscribe(id topicID) error {
 		}
 	}
 	r.close()
-	r.Client, r.unsettled, r.offsets, r.ahead = nil, nil, next, newReadAhead()
+	r.Client = nil
+	r.unsettled = nil
+	r.offsets = next
+	r.ahead = newReadAhead()
 	err := r.open(append(next.options(),
 		kgo.ConsumeTopics(r.topic), kgo.WithDecompressor(r.ahead), kgo.WithHooks(r.ahead),
 		kgo.FetchMaxBytes(partitionFetchBytes), // until the compression ratio is known

@@ -94,7 +94,8 @@ func (l *link) authenticate() error {
 	switch {
 	case c.Basic != nil:
 		l.user = c.Basic.Username
-		o.User, o.Password = cmp.Or(l.user, l.URL.User), c.Basic.Password.Reveal()
+		o.User = cmp.Or(l.user, l.URL.User)
+		o.Password = c.Basic.Password.Reveal()
 	case strings.Contains(c.Bearer.Reveal(), credentialsFile):
 		return client.UserCredentialBytes([]byte(c.Bearer.Reveal()))(o)
 	case c.Bearer != "":

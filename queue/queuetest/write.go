@@ -59,8 +59,10 @@ func copiesExactly(f *fixture) {
 	f.Make(f, f.name)
 	w := f.writer()
 	for i, m := range messages(0, n) {
-		m.Type, m.Key = read[i].Header.Get(inbox.HeaderQueueType), read[i].Header.Get(inbox.HeaderQueueKey)
-		m.Header, m.Body = read[i].Header, append([]byte{}, read[i].Body...)
+		m.Type = read[i].Header.Get(inbox.HeaderQueueType)
+		m.Key = read[i].Header.Get(inbox.HeaderQueueKey)
+		m.Header = read[i].Header
+		m.Body = append([]byte{}, read[i].Body...)
 		m.Original = inbox.Headers{}.WithOriginal(read[i].Original).Original()
 		f.write(w, m)
 	}

@@ -152,7 +152,8 @@ func (w *writer) current() *session {
 		return s
 	}
 	pause := max(0, time.Until(w.opened.Add(reopenTime)))
-	w.session, w.opened = s, time.Now().Add(pause)
+	w.session = s
+	w.opened = time.Now().Add(pause)
 	w.running.Go(func() {
 		defer cancel()
 		s.end(w.run(ctx, s, pause))

@@ -48,7 +48,8 @@ func encode(m *queue.Outgoing, fifo bool) (entry types.SendMessageBatchRequestEn
 	}
 	if fifo {
 		delivery := cmp.Or(m.Delivery, rand.Text()) // unlike m.ID, it differs for a replay
-		entry.MessageGroupId, entry.MessageDeduplicationId = fifoID(cmp.Or(m.Key, delivery)), fifoID(delivery)
+		entry.MessageGroupId = fifoID(cmp.Or(m.Key, delivery))
+		entry.MessageDeduplicationId = fifoID(delivery)
 	}
 	return entry, size, nil
 }

@@ -172,7 +172,8 @@ func slowDown(ctx context.Context, s *scenario, n int) (catchUp func()) {
 
 // pauseHandler pauses the handler as an operator, and returns the function that resumes it.
 func pauseHandler(ctx context.Context, s *scenario) (resume func()) {
-	h, from := s.handlers[0], s.in.now()
+	h := s.handlers[0]
+	from := s.in.now()
 	h.update(func() { h.seen.Pauses = []judge.Span{{From: from - time.Second, To: judge.Never}} })
 	s.inboxd(ctx, "handlers", "pause", h.name)
 	return func() {

@@ -104,7 +104,8 @@ func (in *installation) start(ctx context.Context) error {
 	for _, i := range in.instances {
 		public, publicErr := loopback.Free()
 		api, apiErr := loopback.Free()
-		i.public, i.api = public.String(), api.String()
+		i.public = public.String()
+		i.api = api.String()
 		if err := errors.Join(publicErr, apiErr); err != nil {
 			return err
 		}
@@ -142,7 +143,8 @@ func (in *installation) serve(ctx context.Context, i *instance, key, path string
 	defer log.Close() // the process has its own copy
 	cmd := in.command(ctx, in.name, "serve", "--listen", i.public, "--admin-listen", i.api, "--drain-delay=0s",
 		"--connections", strconv.Itoa(connections), "--heartbeat-url", in.server.URL+"/heartbeat")
-	cmd.Args, cmd.Env = append(cmd.Args, i.flags...), append(cmd.Env, "INBOXD_SECRET_KEYS="+key)
+	cmd.Args = append(cmd.Args, i.flags...)
+	cmd.Env = append(cmd.Env, "INBOXD_SECRET_KEYS="+key)
 	cmd.Stdout = log
 	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
@@ -199,7 +201,8 @@ func (t *test) command(ctx context.Context, database string, args ...string) *ex
 	u, _ := url.Parse(t.postgres.URL(database)) // it was made from a url.URL
 	u.User = url.UserPassword(role, rolePassword)
 	cmd := exec.CommandContext(ctx, t.Inboxd, args...)
-	cmd.Dir, cmd.Env = t.dir, []string{"INBOXD_DATABASE_URL=" + u.String(), "HOME=" + filepath.Join(t.dir, "home")}
+	cmd.Dir = t.dir
+	cmd.Env = []string{"INBOXD_DATABASE_URL=" + u.String(), "HOME=" + filepath.Join(t.dir, "home")}
 	return cmd
 }
 

@@ -16,7 +16,8 @@ func draw(seed uint64, n int) plan {
 	s := setup{twoInstances: r.IntN(2) == 0}
 	s.traffic = pick(r, steady, steady, busy, slow, bursts)
 	if r.IntN(3) == 0 {
-		s.noise, s.stranger = pick(r, slow, steady, bursts), pick(r, unsigned, wrongSecret)
+		s.noise = pick(r, slow, steady, bursts)
+		s.stranger = pick(r, unsigned, wrongSecret)
 	}
 	for range 1 + r.IntN(2) {
 		s.handlers = append(s.handlers, drawHandler(r))

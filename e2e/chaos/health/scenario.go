@@ -88,7 +88,8 @@ func newScenario(p plan, in *installation) *scenario {
 	}
 	for n, setup := range setups {
 		h := newHandler(in, fmt.Sprintf("%s-%c", p.name, 'a'+n), setup)
-		s.handlers, s.subjects = append(s.handlers, h), append(s.subjects, h.subject())
+		s.handlers = append(s.handlers, h)
+		s.subjects = append(s.subjects, h.subject())
 	}
 	return s
 }
@@ -194,8 +195,10 @@ func (s *scenario) judge() judge.Verdict {
 		h.Handlers = append(h.Handlers, handler.observed())
 	}
 	h.Alerts, h.Heartbeats, _ = s.in.oncall.received(s.subjects)
-	h.Ticks, h.Now = s.in.ended(), s.in.now()
-	s.history, s.verdict = h, judge.Judge(h)
+	h.Ticks = s.in.ended()
+	h.Now = s.in.now()
+	s.history = h
+	s.verdict = judge.Judge(h)
 	return s.verdict
 }
 

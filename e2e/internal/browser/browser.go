@@ -102,7 +102,8 @@ func Run(t *testing.T, subject string) {
 	cmd.Dir = console
 	cmd.Env = append(os.Environ(), asInboxd+"=1", "CHROMIUM="+chromium, "GORACE=atexit_sleep_ms=0 halt_on_error=1",
 		"INBOXD_TEST_PROGRAM="+self, "INBOXD_TEST_WORLDS="+worlds.URL)
-	cmd.Stdout, cmd.Stderr = t.Output(), t.Output()
+	cmd.Stdout = t.Output()
+	cmd.Stderr = t.Output()
 	if err := cmd.Run(); err != nil {
 		t.Error(err)
 	}

@@ -113,7 +113,9 @@ func writePrivate(t *testing.T, path string, content []byte) {
 func startInBackground(t *testing.T, d rig.Developer, line string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "exec "+line)
-	cmd.Dir, cmd.Env, cmd.Stderr = d.Dir, d.Env, t.Output()
+	cmd.Dir = d.Dir
+	cmd.Env = d.Env
+	cmd.Stderr = t.Output()
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

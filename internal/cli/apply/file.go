@@ -56,7 +56,8 @@ func readConfiguration(path, owner string) (*configuration, error) {
 		}
 		return nil, &fileError{lines, invalidFile()}
 	}
-	f, refusal := &configuration{path: path, document: document}, invalidFile()
+	f := &configuration{path: path, document: document}
+	refusal := invalidFile()
 	refuse := func(field, detail string) {
 		refusal.Errors = append(refusal.Errors, client.FieldError{Field: field, Detail: detail})
 	}

@@ -47,7 +47,8 @@ func unquote(value any, t reflect.Type) any {
 		}
 	case map[string]any:
 		if t.Kind() == reflect.Struct {
-			fields, types := make(map[string]any, len(value)), fieldTypes(t)
+			fields := make(map[string]any, len(value))
+			types := fieldTypes(t)
 			for name, field := range value {
 				fields[name] = unquote(field, types[name])
 			}

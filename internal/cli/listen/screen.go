@@ -259,7 +259,8 @@ func (m *screenModel) list(height int) (lines []string) {
 			style = ansi.Style{}
 		}
 		if first+i == m.selected {
-			marker, style = "> ", slices.Clone(style).Bold()
+			marker = "> "
+			style = slices.Clone(style).Bold()
 		}
 		lines = append(lines, style.Styled(marker+a.line(sourceWidth, typeWidth)))
 	}

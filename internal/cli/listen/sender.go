@@ -196,11 +196,14 @@ func (s *sender) send(ctx context.Context, d *delivery) (*attempt, error) {
 	if err != nil {
 		return a, fmt.Errorf("create the request: %w", err)
 	}
-	request.URL, request.Header, request.Host = a.url, a.header.Clone(), s.header.Get("Host")
+	request.URL = a.url
+	request.Header = a.header.Clone()
+	request.Host = s.header.Get("Host")
 
 	started := time.Now()
 	response, err := s.client.Do(request)
-	a.duration, a.connected = time.Since(started), connected.Load()
+	a.duration = time.Since(started)
+	a.connected = connected.Load()
 	if a.connected {
 		e.fence.Add(1)
 	}

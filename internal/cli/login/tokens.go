@@ -56,7 +56,8 @@ func (cmd *tokensCreate) Run(ctx context.Context, c *cli.IO) error {
 		}
 	}
 	if cmd.Pull != "" {
-		token.Role, token.Scope = inbox.RolePull, inbox.PullScope(cmd.Pull)
+		token.Role = inbox.RolePull
+		token.Scope = inbox.PullScope(cmd.Pull)
 	}
 	return cmd.use(ctx, func(store tokenStore) error {
 		created, err := store.create(ctx, token)

@@ -82,7 +82,8 @@ func foldEvents(events []client.Event) (rows []foldedEvent) {
 	for _, e := range events {
 		at, known := latest[cli.OrDash(e.Delivery)]
 		if !known || e.Kind != client.EventKindFailed || !reflect.DeepEqual(failure(e), failure(rows[at].Event)) {
-			at, rows = len(rows), append(rows, foldedEvent{firstAt: e.At})
+			at = len(rows)
+			rows = append(rows, foldedEvent{firstAt: e.At})
 			latest[cli.OrDash(e.Delivery)] = at
 		}
 		rows[at].Event = e

@@ -228,7 +228,10 @@ func (f WaitFlags) AwaitStoredJob(ctx context.Context, c *cli.IO, db *postgres.D
 			return job, err
 		}
 		o := outcomes[0]
-		job.Status, job.Progress, job.Moved, job.Skipped = client.JobStatus(j.Status), j.Progress(), j.Moved, j.Skipped
+		job.Status = client.JobStatus(j.Status)
+		job.Progress = j.Progress()
+		job.Moved = j.Moved
+		job.Skipped = j.Skipped
 		job.Outcome = &client.JobOutcome{
 			Delivered: o.Delivered, Failed: o.Failed, Parked: o.Parked, Pending: o.Pending, Held: o.Held,
 			MarkedDone: o.MarkedDone, Discarded: o.Discarded, Expired: o.Expired, Uncounted: o.Uncounted,

@@ -127,7 +127,9 @@ func (cmd *archiveSelection) restore(ctx context.Context, out io.Writer, db *pos
 			if err != nil || !ok {
 				return err
 			}
-			chosen, batch, size = append(chosen, id), append(batch, m), size+len(m.Body)
+			chosen = append(chosen, id)
+			batch = append(batch, m)
+			size = size + len(m.Body)
 			if len(batch) == restoreBatch || size >= restoreBytes {
 				return put()
 			}

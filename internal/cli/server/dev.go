@@ -100,7 +100,8 @@ func (cmd *DevCommand) Run(ctx context.Context, c *cli.IO) (err error) {
 
 	cfg := c.DefaultConfig(databaseURL)
 	settings := &cfg.Settings
-	settings.Listen, settings.AdminListen = addressOrFreePort(cmd.Listen), addressOrFreePort(cmd.AdminListen)
+	settings.Listen = addressOrFreePort(cmd.Listen)
+	settings.AdminListen = addressOrFreePort(cmd.AdminListen)
 	settings.LogLevel = cmd.LogLevel
 	settings.DrainDelay = 0
 	if settings.SecretKeys, err = cmd.secretKey(); err != nil {

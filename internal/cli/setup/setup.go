@@ -249,7 +249,8 @@ func (s *setup) addAlerts(ctx context.Context) error {
 		if !slices.Equal(h.Sources, []string{inbox.OwnSource}) || !h.Credentials.Empty() || h.Transform != "" || h.Pull {
 			return fmt.Errorf("the handler %s has its own purpose or credentials; use `inboxd handlers change`", h.Name)
 		}
-		h.URL, h.Format = s.AlertURL, cmp.Or(inbox.Format(s.AlertFormat), h.Format)
+		h.URL = s.AlertURL
+		h.Format = cmp.Or(inbox.Format(s.AlertFormat), h.Format)
 		if h.Format != "" {
 			_, err = alert.Parse(string(h.Format), h.URL)
 		}

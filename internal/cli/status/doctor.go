@@ -185,7 +185,8 @@ const tokenRefused = "token_refused"
 
 // explain converts the error of an API request into a finding.
 func (cmd *DoctorCommand) explain(err error) inbox.Finding {
-	f, reason := inbox.Finding{Severity: inbox.SeverityError}, strings.TrimSuffix(err.Error(), ".")
+	f := inbox.Finding{Severity: inbox.SeverityError}
+	reason := strings.TrimSuffix(err.Error(), ".")
 	refusal, refused := errors.AsType[*client.Error](err)
 	wrongServer, isWrongServer := errors.AsType[*cli.WrongServerError](err)
 	_, failed := errors.AsType[*net.OpError](err)

@@ -80,7 +80,8 @@ func findSharedFlags(program *kong.Node) ([]sharedFlags, error) {
 		if len(shared.flags) == 0 {
 			return nil, fmt.Errorf("the commands of the shared flags %q have no flag in common", topic.title)
 		}
-		topics, taken = append(topics, shared), append(taken, shared.flags...)
+		topics = append(topics, shared)
+		taken = append(taken, shared.flags...)
 	}
 	return topics, nil
 }

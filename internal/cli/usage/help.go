@@ -305,7 +305,8 @@ func commandGroups(node *kong.Node) (groups []commandGroup) {
 	add := func(title string, child *kong.Node, row helpRow) {
 		i := slices.IndexFunc(groups, func(g commandGroup) bool { return g.title == title })
 		if i < 0 {
-			i, groups = len(groups), append(groups, commandGroup{title: title})
+			i = len(groups)
+			groups = append(groups, commandGroup{title: title})
 		}
 		groups[i].nodes, groups[i].rows = append(groups[i].nodes, child), append(groups[i].rows, row)
 	}
@@ -366,7 +367,8 @@ func flagGroups(node *kong.Node) (groups []flagGroup) {
 		case flag.Group != nil:
 			i := slices.IndexFunc(groups, func(g flagGroup) bool { return g.title == flag.Group.Title })
 			if i < 0 {
-				i, groups = len(groups), append(groups, flagGroup{title: flag.Group.Title})
+				i = len(groups)
+				groups = append(groups, flagGroup{title: flag.Group.Title})
 			}
 			groups[i].flags = append(groups[i].flags, flag)
 		default:

@@ -169,7 +169,9 @@ func (d *document) operation(cfg Config, path, method string, item object) (oper
 		if err != nil {
 			return shown, err
 		}
-		f.In, f.Required, f.Description = parameter.text("in"), parameter.is("required"), parameter.text("description")
+		f.In = parameter.text("in")
+		f.Required = parameter.is("required")
+		f.Description = parameter.text("description")
 		shown.Parameters = append(shown.Parameters, f)
 		example := fmt.Sprint(d.example(parameter.object("schema"), f.Name))
 		switch {

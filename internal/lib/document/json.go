@@ -179,7 +179,8 @@ func (v JSON) Count() (children, scanned int) {
 
 // walk calls yield for each child, and returns the position that it has reached.
 func (v JSON) walk(yield func(string, JSON) bool) int {
-	d, isObject := v.doc, v.IsObject()
+	d := v.doc
+	isObject := v.IsObject()
 	if !isObject && !v.IsList() {
 		return int(v.start)
 	}
@@ -188,7 +189,8 @@ func (v JSON) walk(yield func(string, JSON) bool) int {
 		name := ""
 		if isObject {
 			end := d.end(pos)
-			name, pos = d.text[pos:end], d.skipSpace(d.skipSpace(end)+len(":"))
+			name = d.text[pos:end]
+			pos = d.skipSpace(d.skipSpace(end) + len(":"))
 		}
 		if !yield(name, JSON{d, int32(pos)}) {
 			break

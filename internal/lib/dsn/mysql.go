@@ -25,7 +25,9 @@ func (d *DSN) MySQL(database string) (*mysql.Config, error) {
 	if d.Engine != MySQL {
 		return nil, errors.New("the connection string is not for MySQL; write it as " + mysqlForm)
 	}
-	parts, query, tls := make(map[role]string), make(url.Values), d.newSecurity()
+	parts := make(map[role]string)
+	query := make(url.Values)
+	tls := d.newSecurity()
 	for _, p := range d.params {
 		switch role := roleOf(p.key); {
 		case d.forMySQLDriver(p):
@@ -79,7 +81,8 @@ func (d *DSN) locate(cfg *mysql.Config, parts map[role]string, database string) 
 	cfg.User = parts[roleUser]
 	cfg.Passwd = parts[rolePassword]
 	cfg.DBName = cmp.Or(parts[roleDatabase], database)
-	cfg.Net, cfg.Addr = "tcp", net.JoinHostPort(host, cmp.Or(parts[rolePort], "3306"))
+	cfg.Net = "tcp"
+	cfg.Addr = net.JoinHostPort(host, cmp.Or(parts[rolePort], "3306"))
 	if socket != "" {
 		cfg.Net = "unix"
 		cfg.Addr = socket

@@ -72,7 +72,8 @@ var socketFile = regexp.MustCompile(`^(/.*)/\.s\.PGSQL\.(\d+)$`)
 
 // postgresSettings translates the parameters into libpq's.
 func (d *DSN) postgresSettings() (map[string]string, error) {
-	settings, tls := make(map[string]string), d.newSecurity()
+	settings := make(map[string]string)
+	tls := d.newSecurity()
 	var address, socket string
 	for _, p := range d.params {
 		if slices.Contains(pgxKeys, p.key) {

@@ -170,7 +170,8 @@ func (d *DSN) readHosts(text string) error {
 	var hosts, ports []string
 	for address := range strings.SplitSeq(text, ",") {
 		m := hostPort.FindStringSubmatch(address)
-		hosts, ports = append(hosts, m[1]+m[2]), append(ports, m[3])
+		hosts = append(hosts, m[1]+m[2])
+		ports = append(ports, m[3])
 	}
 	host := strings.Join(hosts, ",")
 	port := strings.Join(ports, ",")

@@ -60,7 +60,8 @@ func summarize(grants []grant) Found {
 		var roles, objects []string
 		for _, g := range grants {
 			if g.Kind == kind {
-				roles, objects = append(roles, g.Role), append(objects, g.Object)
+				roles = append(roles, g.Role)
+				objects = append(objects, g.Object)
 			}
 		}
 		if len(objects) > 0 {

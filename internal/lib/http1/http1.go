@@ -69,7 +69,8 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 			return nil, err
 		}
 		c = &conn{Conn: network, transport: t, address: address, socket: socketOf(network)}
-		c.in, c.out = bufio.NewReaderSize(c, readSize), bufio.NewWriterSize(network, writeSize)
+		c.in = bufio.NewReaderSize(c, readSize)
+		c.out = bufio.NewWriterSize(network, writeSize)
 	}
 	trace := httptrace.ContextClientTrace(ctx)
 	if trace != nil && trace.GotConn != nil {

@@ -157,7 +157,8 @@ func (s statements) groups(claim string) (groups []string, summary string) {
 	var quoted []string
 	for _, value := range values {
 		if text, ok := value.(string); ok && text != "" {
-			groups, quoted = append(groups, text), append(quoted, fmt.Sprintf("%.60q", text))
+			groups = append(groups, text)
+			quoted = append(quoted, fmt.Sprintf("%.60q", text))
 		}
 	}
 	switch {

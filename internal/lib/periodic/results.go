@@ -52,12 +52,15 @@ func Failing(ctx context.Context, names ...string) bool {
 func (r *Results) record(name string, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	t, now := r.tasks[name], r.clock().UTC().Truncate(time.Second)
+	t := r.tasks[name]
+	now := r.clock().UTC().Truncate(time.Second)
 	if err == nil {
 		t.SucceededAt = now
 		t.FailingSince = time.Time{}
 	} else if !errors.Is(err, ErrSkipped) {
-		t.FailedAt, t.FailingSince, t.Error = now, cmp.Or(t.FailingSince, now), err.Error()
+		t.FailedAt = now
+		t.FailingSince = cmp.Or(t.FailingSince, now)
+		t.Error = err.Error()
 	}
 	r.tasks[name] = t
 }
@@ -70,7 +73,8 @@ func (r *Results) overdue(name string, limit time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if t, running := r.tasks[name]; running {
-		t.FailedAt, t.Error = r.clock().UTC().Truncate(time.Second), "a run hasn't ended after "+limit.String()
+		t.FailedAt = r.clock().UTC().Truncate(time.Second)
+		t.Error = "a run hasn't ended after " + limit.String()
 		t.FailingSince = cmp.Or(t.FailingSince, t.FailedAt.Add(-limit))
 		r.tasks[name] = t
 	}

@@ -87,7 +87,8 @@ func (s Store) Names() (names []string) {
 
 // Load reads a profile. It refuses a file that other users can read or write.
 func (s Store) Load(name string) (Profile, error) {
-	p, path := Profile{Name: name}, s.Path(name)
+	p := Profile{Name: name}
+	path := s.Path(name)
 	info, err := os.Stat(path)
 	if s == "" || !validName(name) || errors.Is(err, fs.ErrNotExist) {
 		return p, fmt.Errorf("profile %q: %w", name, ErrNotFound)

@@ -172,7 +172,8 @@ func (e *environment) readCertificates() {
 	used := ""
 	for _, prefix := range []string{commonPrefix, tracesPrefix} {
 		if name := prefix + "CERTIFICATE"; variable(name) != "" {
-			used, e.tls.RootCAs = name, x509.NewCertPool()
+			used = name
+			e.tls.RootCAs = x509.NewCertPool()
 			if text, err := os.ReadFile(variable(name)); err != nil {
 				e.wrong(name, "must name a readable file: %w", errors.Unwrap(err))
 			} else if !e.tls.RootCAs.AppendCertsFromPEM(text) {

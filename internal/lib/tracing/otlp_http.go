@@ -82,7 +82,8 @@ func statusError(response *http.Response, body []byte) error {
 	err := fmt.Errorf("the endpoint responds with %s: %s", response.Status, bytes.TrimSpace(body))
 	switch response.StatusCode {
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		retry, after := &retryableError{error: err}, response.Header.Get("Retry-After")
+		retry := &retryableError{error: err}
+		after := response.Header.Get("Retry-After")
 		if seconds, err := strconv.ParseUint(after, 10, 32); err == nil {
 			retry.after = time.Duration(seconds) * time.Second
 		} else if at, err := http.ParseTime(after); err == nil {

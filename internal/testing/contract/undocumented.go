@@ -59,7 +59,8 @@ func undocumented(at string, schema *openapi3.Schema, extensions map[string]any)
 			if items == nil {
 				return append(list, at+": has no items to check")
 			}
-			at, schema = at+"[]", unwrapSchema(items.Value)
+			at = at + "[]"
+			schema = unwrapSchema(items.Value)
 			continue
 		case "min":
 			documented = least(schema)

@@ -43,7 +43,8 @@ func (c *call) answer() {
 // fail sets an error as the answer, unless there is one. It repeats the key, as some vendors do.
 func (c *call) fail(status int, message string) {
 	if c.status == http.StatusOK {
-		c.status, c.body = status, fmt.Sprintf(`{"error":{"message":%s,"key":%s}}`, quote(message), quote(c.key))
+		c.status = status
+		c.body = fmt.Sprintf(`{"error":{"message":%s,"key":%s}}`, quote(message), quote(c.key))
 	}
 }
 

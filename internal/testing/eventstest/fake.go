@@ -69,7 +69,8 @@ func New(t testing.TB, provider string) *Fake {
 	f.check(err)
 	f.verifier, err = catalog.Configure(f.source)
 	f.check(err)
-	f.key, f.dir = f.vendor.newKey(), sync.OnceValue(f.listen)
+	f.key = f.vendor.newKey()
+	f.dir = sync.OnceValue(f.listen)
 	return f
 }
 

@@ -99,7 +99,8 @@ func (b *Broker) leads(ctx context.Context, topic string, partition int32) error
 func (b *Broker) DeleteTopic(t testing.TB, name string) {
 	t.Helper()
 	request := kmsg.NewPtrDeleteTopicsRequest()
-	request.Topics, request.TimeoutMillis = []kmsg.DeleteTopicsRequestTopic{{Topic: &name}}, int32(patience.Milliseconds())
+	request.Topics = []kmsg.DeleteTopicsRequestTopic{{Topic: &name}}
+	request.TimeoutMillis = int32(patience.Milliseconds())
 	response, err := request.RequestWith(t.Context(), b.admin)
 	check(t, err)
 	check(t, kerr.ErrorForCode(response.Topics[0].ErrorCode))

@@ -24,6 +24,7 @@ func Shared(catalog *providers.Catalog, provider, variant string) (*inbox.Source
 		shared, _ = sources.LoadOrStore(key, source)
 	}
 	source := *shared.(*inbox.Source)
-	source.Secrets, source.Settings = slices.Clone(source.Secrets), slices.Clone(source.Settings)
+	source.Secrets = slices.Clone(source.Secrets)
+	source.Settings = slices.Clone(source.Settings)
 	return &source, nil
 }

@@ -194,7 +194,8 @@ func start(tcp bool, install string, servers ...string) (*running, error) {
 		if err != nil {
 			return nil, errors.Join(err, os.RemoveAll(folder))
 		}
-		network, r.address = fmt.Sprint("--port=", address.Port()), address.String()
+		network = fmt.Sprint("--port=", address.Port())
+		r.address = address.String()
 	}
 	server := exec.Command("/bin/sh", "-c", supervise, "mysqltest", folder, program, "--no-defaults", data, aio,
 		"--socket="+r.socket, network, "--bind-address=127.0.0.1", "--pid-file="+filepath.Join(folder, "pid"),

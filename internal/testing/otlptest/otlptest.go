@@ -59,7 +59,9 @@ func Use(t *testing.T, endpoint string) {
 // New starts a receiver and passes its URL to Use.
 func New(t *testing.T) *Receiver {
 	t.Helper()
-	r, byGRPC, mux := &Receiver{}, grpc.NewServer(), http.NewServeMux()
+	r := &Receiver{}
+	byGRPC := grpc.NewServer()
+	mux := http.NewServeMux()
 	collector.RegisterTraceServiceServer(byGRPC, r)
 	mux.Handle("/", byGRPC)
 	mux.HandleFunc("POST /v1/traces", func(_ http.ResponseWriter, request *http.Request) {

@@ -46,7 +46,8 @@ type Hook func(http.ResponseWriter, Call) bool
 func (s *Server) Front(t testing.TB) *Front {
 	target, err := url.Parse(s.Endpoint)
 	check(t, err)
-	f, proxy := &Front{}, httputil.NewSingleHostReverseProxy(target)
+	f := &Front{}
+	proxy := httputil.NewSingleHostReverseProxy(target)
 	proxy.Transport = &http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: 10 * time.Second}
 	proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -87,7 +88,8 @@ func isSigned(r *http.Request, body []byte) bool {
 	maps.DeleteFunc(again.Header, func(name string, _ []string) bool {
 		return !slices.Contains(strings.Split(given[2], ";"), strings.ToLower(name))
 	})
-	key, hash := aws.Credentials{AccessKeyID: given[1], SecretAccessKey: Secret}, sha256.Sum256(body)
+	key := aws.Credentials{AccessKeyID: given[1], SecretAccessKey: Secret}
+	hash := sha256.Sum256(body)
 	err = v4.NewSigner().SignHTTP(r.Context(), key, again, hex.EncodeToString(hash[:]), "sqs", Region, at)
 	return err == nil && again.Header.Get("Authorization") == r.Header.Get("Authorization")
 }

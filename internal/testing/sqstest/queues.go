@@ -101,7 +101,8 @@ func (s *Server) Drain(t testing.TB, name string) (all []Message) {
 				m.Attributes[key] = aws.ToString(value.StringValue)
 			}
 			entry := types.DeleteMessageBatchRequestEntry{Id: received.MessageId, ReceiptHandle: received.ReceiptHandle}
-			all, remove.Entries = append(all, m), append(remove.Entries, entry)
+			all = append(all, m)
+			remove.Entries = append(remove.Entries, entry)
 		}
 		_, err = s.DeleteMessageBatch(t.Context(), remove)
 		check(t, err)

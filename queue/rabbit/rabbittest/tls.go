@@ -47,7 +47,8 @@ func sign(c, parent *x509.Certificate, by *ecdsa.PrivateKey) (cert, key []byte, 
 		by = private
 	}
 	c.SerialNumber = big.NewInt(time.Now().UnixNano())
-	c.NotBefore, c.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(24*time.Hour)
+	c.NotBefore = time.Now().Add(-time.Hour)
+	c.NotAfter = time.Now().Add(24 * time.Hour)
 	c.KeyUsage = x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign
 	der, err := x509.CreateCertificate(rand.Reader, c, parent, &private.PublicKey, by)
 	if err != nil {
