@@ -18,7 +18,9 @@ func (g *guesses) assumeSecrets(given []string, secrets *[]inbox.Secret, info *[
 	}) {
 		return
 	}
-	g.secrets, *secrets, *info = false, nil, slices.Clone(*info)
+	g.secrets = false
+	*secrets = nil
+	*info = slices.Clone(*info)
 	for i := range *info {
 		s := &(*info)[i].Secret
 		if at := slices.Index(stored, *s); at >= 0 {
@@ -32,7 +34,8 @@ func (g *guesses) assumeSecrets(given []string, secrets *[]inbox.Secret, info *[
 
 func (g *guesses) assumeTarget(url string, in *Credentials, whole *inbox.Secret, stored **inbox.Credentials) {
 	if g.url && isHidden(*whole) && !inbox.IsMaskedURL(url) {
-		g.url, *whole = false, inbox.Secret(url)
+		g.url = false
+		*whole = inbox.Secret(url)
 	}
 	masked := func(c *inbox.Credentials) *inbox.Credentials {
 		c = mapPrivate(c, func(inbox.Secret) inbox.Secret { return storedSecret })
@@ -42,13 +45,15 @@ func (g *guesses) assumeTarget(url string, in *Credentials, whole *inbox.Secret,
 		return c
 	}
 	if given := toCredentials(in); g.credentials && masked(given).Equal(masked(*stored)) {
-		g.credentials, *stored = false, given
+		g.credentials = false
+		*stored = given
 	}
 }
 
 func (g *guesses) assumeKeys(in *NewSource, s *inbox.Source) {
 	if g.apiKey && isHidden(s.APIKey) {
-		g.apiKey, s.APIKey = false, inbox.Secret(*in.APIKey)
+		g.apiKey = false
+		s.APIKey = inbox.Secret(*in.APIKey)
 	}
 	pathToken, password := g.pathToken, g.password
 	s.AccessKeys = slices.Clone(s.AccessKeys)
@@ -58,9 +63,11 @@ func (g *guesses) assumeKeys(in *NewSource, s *inbox.Source) {
 		case !key.NotAfter.IsZero():
 			key.Secret = decoy(key.Secret)
 		case key.Basic():
-			g.password, key.Secret = false, inbox.Secret(*in.Access.Password)
+			g.password = false
+			key.Secret = inbox.Secret(*in.Access.Password)
 		default:
-			g.pathToken, key.Secret = false, inbox.Secret(*in.Access.PathToken)
+			g.pathToken = false
+			key.Secret = inbox.Secret(*in.Access.PathToken)
 		}
 	}
 }

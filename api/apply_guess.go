@@ -122,7 +122,8 @@ func (g guesses) hideSecrets(secrets *[]inbox.Secret, info *[]inbox.SecretInfo) 
 	if !g.secrets {
 		return
 	}
-	*secrets, *info = nil, slices.Clone(*info)
+	*secrets = nil
+	*info = slices.Clone(*info)
 	for i := range *info {
 		(*info)[i].Secret = decoy((*info)[i].Secret)
 		*secrets = append(*secrets, (*info)[i].Secret)

@@ -108,7 +108,8 @@ func (s *server) chooseForNewSource(_ context.Context, in *NewSource, c *connect
 	})
 	if access := or(in.Access, Access{}); needsToken && or(access.PathToken, "") == "" {
 		c.pathToken = rand.Text()
-		access.PathToken, in.Access = &c.pathToken, &access
+		access.PathToken = &c.pathToken
+		in.Access = &access
 	}
 	c.source = in
 	return errors.Join(setChoices(in, c.plan.Source), setChoices(&c.handler, c.plan.Handler))
@@ -172,7 +173,8 @@ func (a *applier) createConnection(ctx context.Context, c *connection) (*inbox.S
 	if err != nil {
 		return nil, nil, err
 	}
-	a.entry.subscribed, a.entry.byName = to.Sources, map[string]*inbox.Source{source.Name: source}
+	a.entry.subscribed = to.Sources
+	a.entry.byName = map[string]*inbox.Source{source.Name: source}
 	if _, err := a.createHandler(context.WithValue(ctx, reachKey{}, reach), to); err != nil {
 		return nil, nil, err
 	}

@@ -104,7 +104,8 @@ func (s *server) showCredentials(h *inbox.Handler) *ShownCredentials {
 	if t := c.TLS; t != nil {
 		shown.TLS = &ShownTLS{OwnCa: t.CA != ""}
 		if leaf := s.cfg.Checker.Certificate(h); leaf != nil {
-			shown.TLS.Subject, shown.TLS.NotAfter = some(leaf.Subject.String()), someTime(leaf.NotAfter)
+			shown.TLS.Subject = some(leaf.Subject.String())
+			shown.TLS.NotAfter = someTime(leaf.NotAfter)
 		}
 	}
 	return shown

@@ -23,7 +23,8 @@ func (s *server) ListDeliveries(
 	filter := &sel.Filter
 	filter.Status = inbox.Status(or(p.Status, ""))
 	if filter.Status == "" && (filter.LastClass != "" || filter.LastResponseStatus != 0) {
-		filter.Status, filter.Also = inbox.ManualRequired, []inbox.Status{inbox.Failed}
+		filter.Status = inbox.ManualRequired
+		filter.Also = []inbox.Status{inbox.Failed}
 	}
 	if filter.Job, err = s.jobFilter(ctx, p.Job); err != nil {
 		return nil, err

@@ -136,7 +136,8 @@ func (m *lruMap[K, V]) get(key K) (V, bool) {
 
 func (m *lruMap[K, V]) put(key K, value V) {
 	if len(m.current) >= lruSize || m.current == nil {
-		m.current, m.previous = make(map[K]V), m.current
+		m.previous = m.current
+		m.current = make(map[K]V)
 	}
 	m.current[key] = value
 }

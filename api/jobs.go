@@ -57,7 +57,9 @@ func (s *server) CreateJob(ctx context.Context, request CreateJobRequestObject) 
 		return nil, err
 	}
 	shown, err := s.showJobs(ctx, *job)
-	shown[0].FailedHandlers, shown[0].Late, shown[0].Hint = leftOut, late, hint
+	shown[0].FailedHandlers = leftOut
+	shown[0].Late = late
+	shown[0].Hint = hint
 	return CreateJob201JSONResponse(shown[0]), err
 }
 
@@ -345,7 +347,8 @@ func showJob(j *inbox.Job) Job {
 	filter := filters.To[JobFilter](shown)
 	filter.Status = some(JobFilterStatus(f.Status))
 	filter.Failed = some(slices.Contains(f.Also, inbox.Failed))
-	filter.Missed, filter.All = some(f.Missed), some(!shown.HasCondition() && !f.Missed && j.Search.By == nil)
+	filter.Missed = some(f.Missed)
+	filter.All = some(!shown.HasCondition() && !f.Missed && j.Search.By == nil)
 	filter.Waiting = some(slices.Contains(f.Also, inbox.Waiting))
 	var handlers []string
 	if j.Targets != nil {

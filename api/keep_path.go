@@ -12,7 +12,9 @@ func (s *server) checkKeepPath(source *inbox.Source) error {
 
 // checkTokenChange refuses a change after which the first segment of an open payment's URL would have another meaning.
 func checkTokenChange(before, after *inbox.Source) error {
-	switch had, has := before.PathToken() != "", after.PathToken() != ""; {
+	had := before.PathToken() != ""
+	has := after.PathToken() != ""
+	switch {
 	case after.KeepPath && had && !has:
 		return invalid("access.path_token", "can't be removed from a source with keep_path, because open payments keep "+
 			"their URLs, and the token would become a part of their paths. Replace it, or create another source")

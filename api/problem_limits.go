@@ -24,7 +24,7 @@ func limitErrors(all []FieldError) (shown []FieldError) {
 		}
 		e = FieldError{Field: shortened(e.Field, maxFieldBytes), Detail: shortened(e.Detail, maxDetailBytes)}
 		shown = append(shown, e)
-		size = size + len(e.Field) + len(e.Detail)
+		size += len(e.Field) + len(e.Detail)
 	}
 	return shown
 }

@@ -157,7 +157,8 @@ func (a *pullAnswer) VisitPullDeliveriesResponse(w http.ResponseWriter) error {
 	}
 	bodies := make([][]byte, len(a.pulled))
 	for i := range a.pulled {
-		body.Items[i], bodies[i] = showPulled(&a.pulled[i]), a.pulled[i].Content.Body
+		body.Items[i] = showPulled(&a.pulled[i])
+		bodies[i] = a.pulled[i].Content.Body
 	}
 	if a.abandoned() != nil {
 		a.release()
@@ -274,6 +275,7 @@ func (s *server) limitToPull(ctx context.Context, t *inbox.OperatorToken, in *Ne
 	if errors.Is(err, inbox.ErrNotFound) || (err == nil && !h.Pull) {
 		return invalid("pull", "must be the name of a pull handler")
 	}
-	t.Role, t.Scope = inbox.RolePull, inbox.PullScope(*in.Pull)
+	t.Role = inbox.RolePull
+	t.Scope = inbox.PullScope(*in.Pull)
 	return err
 }

@@ -176,7 +176,8 @@ func (s *server) leftOutByJob(ctx context.Context, j *inbox.Job) []string {
 	if j.Action != inbox.JobReplay || undelivered || !f.DeliveredFrom.IsZero() || !f.DeliveredTo.IsZero() {
 		return nil
 	}
-	f.Status, f.Also = inbox.ManualRequired, []inbox.Status{inbox.Failed}
+	f.Status = inbox.ManualRequired
+	f.Also = []inbox.Status{inbox.Failed}
 	var sel selection
 	sel.Filter = f
 	sel.Text = j.Search.Text

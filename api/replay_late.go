@@ -25,7 +25,9 @@ func (s *server) refuseLate(ctx context.Context, j *inbox.Job) error {
 	sel.Filter = j.Filter
 	sel.Text = j.Search.Text
 	sel.Expression = j.Search.Expression
-	sel.Filter.Status, sel.Filter.Also, sel.Filter.LastClass = inbox.ManualRequired, nil, inbox.ClassLate
+	sel.Filter.Status = inbox.ManualRequired
+	sel.Filter.Also = nil
+	sel.Filter.LastClass = inbox.ClassLate
 	handler, err := s.firstHandler(ctx, sel)
 	if handler == "" {
 		return err

@@ -68,7 +68,8 @@ func (s *server) RotateSourceSecret(
 	)
 	source, err := s.changeSourceSecrets(ctx, by, inbox.SourceSecretRotate, request.Name,
 		func(source *inbox.Source, now time.Time) error {
-			before, before.Secrets = *source, slices.Clone(source.Secrets)
+			before = *source
+			before.Secrets = slices.Clone(source.Secrets)
 			warnings = rotationWarnings(source, inbox.Secret(*in.Secret), overlap)
 			source.Secrets, source.SecretInfo = inbox.RotateSecrets(source.Secrets, source.SecretInfo,
 				inbox.Secret(*in.Secret), now, overlap)

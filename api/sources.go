@@ -41,7 +41,8 @@ func (s *server) ListSources(ctx context.Context, _ ListSourcesRequestObject) (L
 	sources = slices.DeleteFunc(sources, func(source *inbox.Source) bool { return !within(ctx).Source(source.ID) })
 	list := ListSources200JSONResponse{Items: s.sourcesWithHealth(ctx, sources...)}
 	for i, source := range sources {
-		list.Items[i].Refusing, list.Items[i].QueueState = refusals[source.ID], showQueue(queues, source.ID)
+		list.Items[i].Refusing = refusals[source.ID]
+		list.Items[i].QueueState = showQueue(queues, source.ID)
 	}
 	return list, nil
 }

@@ -18,9 +18,12 @@ func (s *server) GetSystem(ctx context.Context, _ GetSystemRequestObject) (GetSy
 	}
 	answer.Durability.SynchronousCommit = system.Durability.SynchronousCommit
 	answer.Durability.Risks = system.Durability.Risks()
-	answer.Durability.Fsync, answer.Durability.FullPageWrites = system.Durability.Fsync, system.Durability.FullPageWrites
-	answer.Schema.Applied, answer.Schema.Known = system.Schema.Applied, system.Schema.Known
-	answer.Leader.Owner, answer.Leader.Term = system.Leader.Owner, system.Leader.Term
+	answer.Durability.Fsync = system.Durability.Fsync
+	answer.Durability.FullPageWrites = system.Durability.FullPageWrites
+	answer.Schema.Applied = system.Schema.Applied
+	answer.Schema.Known = system.Schema.Known
+	answer.Leader.Owner = system.Leader.Owner
+	answer.Leader.Term = system.Leader.Term
 	answer.Leader.Leading = system.Leader.ExpiresAt.After(system.At)
 	if answer.Leader.Leading {
 		answer.Leader.ExpiresAt = someTime(system.Leader.ExpiresAt)

@@ -133,7 +133,8 @@ func showToken(t *inbox.OperatorToken) TokenView {
 		RevokedAt: someTime(t.RevokedAt), Valid: t.Valid(time.Now()),
 	}
 	if t.Role == inbox.RolePull {
-		view.Role, view.Pull = RoleRead, new(t.PullHandler()) // released clients know only three roles
+		view.Role = RoleRead // released clients know only three roles
+		view.Pull = new(t.PullHandler())
 	}
 	if t.Subject != "" {
 		view.Person = new(true)

@@ -129,7 +129,8 @@ func (r *e2eRound) measure() {
 	cmd := r.cmd
 	plain := r.run(r.this, "e2e", e2eKind{profile: cmd.CPUProfile})
 	r.add(plain.figures("e2e")...)
-	r.figures[0], r.figures[1] = r.figures[0].atLeast(5000), r.figures[1].atMost(0.22)
+	r.figures[0] = r.figures[0].atLeast(5000)
+	r.figures[1] = r.figures[1].atMost(0.22)
 	r.add(measured("e2e: gateway memory", plain.memory, "MB").atMost(150), measured("e2e: body", plain.body, "bytes"))
 	r.compare("e2e", e2eKind{}, plain)
 	r.measureConnect(plain)

@@ -313,7 +313,8 @@ func (cmd *listsCommand) measureAll(
 			return nil, err
 		}
 		for _, run := range more {
-			run.name, run.path = run.name+" (scoped token)", "" // explain would use the unscoped token, and get another plan
+			run.name = run.name + " (scoped token)"
+			run.path = "" // explain would use the unscoped token, and get another plan
 			runs = append(runs, run)
 		}
 	}

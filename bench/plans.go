@@ -181,7 +181,8 @@ func longestPlans(text string, requests int) (plans []string, done bool) {
 		duration, plan, found := strings.Cut(strings.TrimPrefix(fields[13], "duration: "), " ms  plan:\n")
 		took, err := strconv.ParseFloat(duration, 64)
 		if found && err == nil && current >= 0 && took > longest[current] {
-			plans[current], longest[current] = shortPlan(plan), took
+			plans[current] = shortPlan(plan)
+			longest[current] = took
 		}
 	}
 }

@@ -110,8 +110,8 @@ func (cmd *replayCommand) measure(
 		if err != nil {
 			return nil, err
 		}
-		moved = moved + float64(ended.Moved)
-		seconds = seconds + took
+		moved += float64(ended.Moved)
+		seconds += took
 		alone = append(alone, without...)
 		beside = append(beside, with...)
 		fmt.Fprintf(log, "round %d  p95 %.1f ms alone, %.1f ms with a job of %.0f/s\n", round+1,

@@ -86,7 +86,8 @@ func verifyAgain(source string, held bool) inbox.FindingAction {
 	filter := object{"source": source}
 	flags := "--source " + source
 	if held {
-		filter["held"], flags = true, "--held "+flags
+		filter["held"] = true
+		flags = "--held " + flags
 	}
 	return inbox.FindingAction{
 		Label: "Verify again", Operation: "VerifyQuarantine", Method: http.MethodPost, Path: "/quarantine/verify",

@@ -93,8 +93,11 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 	f := v.report(severity, "source_refusing", problem, effect)
 	if !s.Enabled {
 		f.addActions(enable(s.Name))
-	} else if f.Commands = commands; quarantined {
-		f.addActions(verifyAgain(s.Name, false))
+	} else {
+		f.Commands = commands
+		if quarantined {
+			f.addActions(verifyAgain(s.Name, false))
+		}
 	}
 	if r.Kind == tally.Unsigned {
 		f.Effect += " The path token was right, so a proxy may be removing the signature. The provider must then send " +

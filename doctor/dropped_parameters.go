@@ -37,7 +37,7 @@ func (j *Judge) droppedParameters(v *verdict, h *inbox.Handler) {
 	for i := range v.findings {
 		if f := &v.findings[i]; slices.Contains(refusalKinds, f.Kind) {
 			// The command comes last, because the refusal may have another cause, and it may store a real credential.
-			f.Effect = f.Effect + effect
+			f.Effect += effect
 			f.Commands = slices.Concat(f.Commands, commands)
 		}
 	}

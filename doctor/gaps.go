@@ -120,7 +120,8 @@ func checkGaps(label, source string, store bool) inbox.FindingAction {
 		Body: object{}, Command: "inboxd gaps check " + source,
 	}
 	if store {
-		a.Body["store"], a.Command = true, a.Command+" --store"
+		a.Body["store"] = true
+		a.Command = a.Command + " --store"
 	}
 	return a
 }

@@ -112,7 +112,7 @@ func (v *verdict) summarized() tally.Trouble {
 	causes := v.sortedCauses()
 	for _, f := range causes {
 		texts = append(texts, f.Problem, f.Effect)
-		t.Kinds = t.Kinds + " " + f.Kind
+		t.Kinds += " " + f.Kind
 	}
 	if v.Extent != "" {
 		t.Kinds += " " + string(v.Extent)

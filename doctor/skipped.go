@@ -86,7 +86,7 @@ func (v *verdict) keptWhileDisabled(s *inbox.Source, answers *tally.Answers) {
 func deliverQuarantined(source, reason string) inbox.FindingAction {
 	deliver := verifyAgain(source, false)
 	deliver.Label = "Deliver them"
-	deliver.Command = deliver.Command + " --refused-for " + reason
+	deliver.Command += " --refused-for " + reason
 	deliver.Body["filter"] = object{"source": source, "refused_for": reason}
 	return deliver
 }

@@ -113,7 +113,8 @@ func (m *message) readHeaders() any {
 		if inbox.IsSecretHeader(name) || strings.EqualFold(name, signature) {
 			continue
 		}
-		name, size = strings.ToLower(name), size+len(name)+len(value)
+		size = size + len(name) + len(value)
+		name = strings.ToLower(name)
 		if _, again := values[name]; again {
 			repeated[name] = append(repeated[name], value)
 		} else {

@@ -186,7 +186,8 @@ func (g *Gateway) markUnverifiable(sources []*inbox.Source) []*inbox.Source {
 		}
 		if err := g.checker().CheckSource(s); err != nil {
 			faulty := *s
-			faulty.SecretFault, sources[i] = err.Error(), &faulty
+			faulty.SecretFault = err.Error()
+			sources[i] = &faulty
 		}
 	}
 	return sources

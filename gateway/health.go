@@ -109,7 +109,8 @@ func (g *Gateway) sourcesOfAll(sources []*inbox.Source) []*inbox.Source {
 	for i, s := range sources {
 		if g.leavesSource(s) {
 			usable := *s
-			usable.SecretFault, sources[i] = "", &usable
+			usable.SecretFault = ""
+			sources[i] = &usable
 		}
 	}
 	return sources
@@ -121,7 +122,8 @@ func (g *Gateway) handlersOfAll(handlers []*inbox.Handler) []*inbox.Handler {
 	for i, h := range handlers {
 		if h.SecretFault != "" && g.reporter != nil && g.reporter.AbleElsewhere(inbox.Subject{HandlerID: h.ID}) {
 			usable := *h
-			usable.SecretFault, handlers[i] = "", &usable
+			usable.SecretFault = ""
+			handlers[i] = &usable
 		}
 	}
 	return handlers

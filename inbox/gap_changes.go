@@ -21,7 +21,8 @@ func (s *Source) SameEventList(before *Source) bool {
 
 func (s *Source) sameSettings(before *Source, keys ...string) bool {
 	var is, was map[string]any
-	_, _ = json.Unmarshal(s.Settings, &is), json.Unmarshal(before.Settings, &was) // a source may have no settings
+	_ = json.Unmarshal(s.Settings, &is) // a source may have no settings
+	_ = json.Unmarshal(before.Settings, &was)
 	for _, key := range keys {
 		if !reflect.DeepEqual(is[key], was[key]) {
 			return false
@@ -41,7 +42,9 @@ func (s *Source) LimitComparison(before *Source, newIDs bool, now time.Time) boo
 		from time.Time
 		why  string
 	)
-	switch was, is := time.Duration(before.Retention.KeyDays), time.Duration(s.Retention.KeyDays); {
+	was := time.Duration(before.Retention.KeyDays)
+	is := time.Duration(s.Retention.KeyDays)
+	switch {
 	case newIDs:
 		from = now.Add(idChangeMargin)
 		why = "the source's provider, variant or id settings were changed, so older " +

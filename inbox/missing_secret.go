@@ -62,13 +62,16 @@ func (c *Credentials) SecretsByField() map[string]Secret {
 		secrets["basic.password"] = c.Basic.Password
 	}
 	if o := c.OAuth2; o != nil {
-		secrets["oauth2.client_secret"], secrets["oauth2.ca"] = o.ClientSecret, o.CA
+		secrets["oauth2.client_secret"] = o.ClientSecret
+		secrets["oauth2.ca"] = o.CA
 		for name, value := range o.Params {
 			secrets["oauth2.params."+name] = value
 		}
 	}
 	if t := c.TLS; t != nil {
-		secrets["tls.certificate"], secrets["tls.key"], secrets["tls.ca"] = t.Certificate, t.Key, t.CA
+		secrets["tls.certificate"] = t.Certificate
+		secrets["tls.key"] = t.Key
+		secrets["tls.ca"] = t.CA
 	}
 	maps.DeleteFunc(secrets, func(_ string, s Secret) bool { return s == "" })
 	return secrets

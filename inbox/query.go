@@ -61,7 +61,7 @@ func formDecode(text string) string {
 		c := raw[i]
 		if escaped, ok := hexDigits(raw[i:], "%", 2); ok {
 			c = byte(escaped)
-			i = i + 2
+			i += 2
 		} else if c == '+' {
 			c = ' '
 		}

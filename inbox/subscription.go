@@ -104,7 +104,8 @@ func (s *Snapshot) Route(source *Source, m *Message) {
 	for _, r := range m.Routes {
 		switch answer, asked := answers[r.HandlerID]; {
 		case answer.Stopped:
-			r.Stopped, r.LatestOnly = answer.Failure, false // the handler may never get it, so it replaces nothing
+			r.Stopped = answer.Failure
+			r.LatestOnly = false // the handler may never get it, so it replaces nothing
 			kept = append(kept, r)
 		case answer.Failure != "":
 			failures = append(failures, ExpressionFailure{r.HandlerID, answer.Failure})

@@ -164,7 +164,9 @@ func (d *Draft) putSource(ctx context.Context, s, before *inbox.Source) error {
 		s.Queue, s.SecretQueue = d.openURL(queueURLs, s.Name, queue, s.Credentials)
 	}
 	s.SecretInfo, _ = storeInfo(s.Secrets, s.SecretInfo, secrets, d.now)
-	s.AccessKeys, s.SecretFault = accessInForce(s.AccessKeys, d.now), d.ResolveSource(s).SecretFault
+	keysInForce := accessInForce(s.AccessKeys, d.now)
+	s.SecretFault = d.ResolveSource(s).SecretFault
+	s.AccessKeys = keysInForce
 	if err := d.checkStorable(ctx, auditSource(s, s)); err != nil {
 		return err
 	}
@@ -220,7 +222,8 @@ func (d *Draft) putHandler(ctx context.Context, h, before *inbox.Handler) error 
 		}
 		h.URL, h.SecretURL = d.openURL(handlerURLs, h.Name, url, h.Credentials)
 	case h.Format != "": // an alert handler's whole URL is a secret
-		h.URL, h.SecretURL = inbox.MaskAlertURL(h.URL), cmp.Or(h.SecretURL, inbox.Secret(h.URL))
+		h.SecretURL = cmp.Or(h.SecretURL, inbox.Secret(h.URL))
+		h.URL = inbox.MaskAlertURL(h.URL)
 	}
 	h.SecretInfo, _ = storeInfo(h.Secrets, h.SecretInfo, secrets, d.now)
 	h.SecretFault = d.handlerFault(h)

@@ -25,7 +25,8 @@ func auditHandler(h *inbox.Handler, before []inbox.SecretInfo, had *inbox.Creden
 	if len(h.SecretGrants) > 0 {
 		shown["secret_grants"] = h.SecretGrants
 	}
-	shown["secrets"], shown["credentials"] = maskSecrets(h.SecretInfo, before), maskCredentials(h.Credentials, had)
+	shown["secrets"] = maskSecrets(h.SecretInfo, before)
+	shown["credentials"] = maskCredentials(h.Credentials, had)
 	return shown
 }
 

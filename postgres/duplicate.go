@@ -134,7 +134,8 @@ func compareTenants(
 	tenants, err := tenantsSince(ctx, conn, originals.IDs, originals.First) // compareTypes may have found later ones
 	for _, no := range suspects {
 		if tenant := tenants[stored[no].ID]; tenant != "" && tenant != batch[no].Tenant {
-			stored[no].DifferentBody, stored[no].OtherType = true, messagetype.Quarantine
+			stored[no].DifferentBody = true
+			stored[no].OtherType = messagetype.Quarantine
 		}
 	}
 	return err
@@ -146,7 +147,8 @@ func compareBodies(
 	var toCompare []originalKey // their hashes differ, but the decoded or compared parts may be equal
 	for _, f := range firsts {
 		m := &batch[f.no]
-		stored[f.no].ID, stored[f.no].DifferentBody = f.id, !isZeroHash(f.hash) && !bytes.Equal(f.hash, m.BodyHash[:])
+		stored[f.no].ID = f.id
+		stored[f.no].DifferentBody = !isZeroHash(f.hash) && !bytes.Equal(f.hash, m.BodyHash[:])
 		if stored[f.no].DifferentBody {
 			toCompare = append(toCompare, f)
 		}

@@ -76,7 +76,9 @@ func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handle
 			return err
 		}
 		args := handlerArgs(h, secrets)
-		args["name"], args["credentials"], args["sealed_url"] = h.Name, credentials, url.sealed
+		args["name"] = h.Name
+		args["credentials"] = credentials
+		args["sealed_url"] = url.sealed
 		h.SecretInfo, args["secret_info"] = storeInfo(h.Secrets, nil, secrets, now)
 		if err := tx.QueryRow(ctx, insertHandler, args).Scan(&h.ID, &h.CreatedAt, &h.UpdatedAt); err != nil {
 			return err
@@ -180,7 +182,10 @@ func (db *DB) changeHandler(
 		}
 		handler.SecretFault = db.handlerFault(handler)
 		args := handlerArgs(handler, secrets)
-		args["id"], args["credentials"], args["url"], args["sealed_url"] = handler.ID, credentials, url.text, url.sealed
+		args["id"] = handler.ID
+		args["credentials"] = credentials
+		args["url"] = url.text
+		args["sealed_url"] = url.sealed
 		handler.SecretInfo, args["secret_info"] = storeInfo(handler.Secrets, handler.SecretInfo, secrets, now)
 		if handler.LatestOnly && !wasLatestOnly {
 			if err := delivery.ForgetStates(ctx, tx, handler.ID); err != nil {
@@ -258,6 +263,7 @@ func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) er
 
 func handlerArgs(h *inbox.Handler, secrets []string) pgx.StrictNamedArgs {
 	args := pg.SettingArgs(storedHandler(h))
-	args["secrets"], args["secret_grants"] = secrets, h.SecretGrants
+	args["secrets"] = secrets
+	args["secret_grants"] = h.SecretGrants
 	return args
 }

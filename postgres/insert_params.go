@@ -176,7 +176,8 @@ func (db *DB) insertParams(version int64, batch []inbox.Message, quarantined *qu
 	p.version = version
 	p.messages = batch
 	if quarantined != nil {
-		p.quarantined, p.reserved = true, quarantined.Numbers[:min(len(batch), len(quarantined.Numbers))]
+		p.quarantined = true
+		p.reserved = quarantined.Numbers[:min(len(batch), len(quarantined.Numbers))]
 		p.arrivals = slices.Repeat([]time.Time{quarantined.ReceivedAt}, len(p.reserved))
 	} else if slices.ContainsFunc(batch, isSpooled) {
 		p.arrivals = pg.Column(batch, spooledAt)

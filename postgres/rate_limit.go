@@ -44,7 +44,9 @@ func (db *DB) Pace(ctx context.Context, asks []inbox.PaceAsk) ([]inbox.Pace, err
 	wanted := make([]int32, len(asks))
 	rates := make([]float64, len(asks))
 	for i, a := range asks {
-		handlers[i], wanted[i], rates[i] = a.HandlerID, int32(a.Wanted), a.Rate
+		handlers[i] = a.HandlerID
+		wanted[i] = int32(a.Wanted)
+		rates[i] = a.Rate
 	}
 	for {
 		args := pgx.StrictNamedArgs{"handlers": handlers, "wanted": wanted, "rates": rates}

@@ -99,8 +99,12 @@ func (db *DB) CreateSource(ctx context.Context, by inbox.Actor, s *inbox.Source)
 			return err
 		}
 		args := sourceArgs(s, secrets)
-		args["name"], args["access_keys"], args["access_info"] = s.Name, keys, access
-		args["credentials"], args["sealed_url"], args["api_key"] = credentials, queue.sealed, apiKey
+		args["name"] = s.Name
+		args["access_keys"] = keys
+		args["access_info"] = access
+		args["credentials"] = credentials
+		args["sealed_url"] = queue.sealed
+		args["api_key"] = apiKey
 		args["query_in_id"] = s.QueryInID
 		s.SecretInfo, args["secret_info"] = storeInfo(s.Secrets, nil, secrets, now)
 		if err := tx.QueryRow(ctx, insertSource, args).Scan(&s.ID, &s.CreatedAt, &s.UpdatedAt); err != nil {
@@ -198,8 +202,13 @@ func (db *DB) changeSource(
 		source.Queue, source.SecretQueue = db.openURL(queueURLs, name, queue, source.Credentials)
 		source.SecretFault = db.ResolveSource(source).SecretFault
 		args := sourceArgs(source, secrets)
-		args["id"], args["access_keys"], args["access_info"], args["api_key"] = source.ID, keys, access, apiKey
-		args["credentials"], args["queue"], args["sealed_url"] = credentials, queue.text, queue.sealed
+		args["id"] = source.ID
+		args["access_keys"] = keys
+		args["access_info"] = access
+		args["api_key"] = apiKey
+		args["credentials"] = credentials
+		args["queue"] = queue.text
+		args["sealed_url"] = queue.sealed
 		source.SecretInfo, args["secret_info"] = storeInfo(source.Secrets, source.SecretInfo, secrets, now)
 		if err := tx.QueryRow(ctx, updateSource, args).Scan(&source.UpdatedAt); err != nil {
 			return err
@@ -280,7 +289,8 @@ func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string) err
 
 func sourceArgs(s *inbox.Source, secrets []string) pgx.StrictNamedArgs {
 	args := pg.SettingArgs(storedSource(s))
-	args["secrets"], args["networks"] = secrets, append([]netip.Prefix{}, s.Networks...)
+	args["secrets"] = secrets
+	args["networks"] = append([]netip.Prefix{}, s.Networks...)
 	args["api_key_for"] = s.APIKeyFor
 	return args
 }

@@ -392,7 +392,8 @@ func (c *Catalog) configured(src *inbox.Source) (spec, *reader, error) {
 	}
 	// The source's settings for a message also apply to items, and override the sheet's settings for items.
 	whole, each := configured.identity, configured.items.identity
-	configured.identity, configured.items.identity = identitySpec{}, identitySpec{}
+	configured.identity = identitySpec{}
+	configured.items.identity = identitySpec{}
 	r.object(settings, configured.members(r))
 	configured.keyChosen = configured.messageIdentity().orderingKey != nil
 	configured.items.identity = configured.items.identity.over(configured.identity.over(each))

@@ -102,7 +102,8 @@ func (s *spec) keyring(r *reader, b *compiler, secrets []inbox.Secret) *keyring 
 		readings, warning, err := about.read(text)
 		warnings[secretField(i)] = warning
 		if !verifies {
-			b.named[about.name], readings = append(b.named[about.name], text), nil
+			b.named[about.name] = append(b.named[about.name], text)
+			readings = nil
 		}
 		for _, text := range s.signature.validReadings(readings) {
 			id := ""

@@ -103,7 +103,7 @@ func cutField(form []byte, name string) []byte {
 	for field := range bytes.SplitSeq(form, []byte("&")) {
 		encoded, _, _ := bytes.Cut(field, []byte("="))
 		if decoded, err := url.QueryUnescape(string(encoded)); err == nil && decoded == name {
-			found = found + 1
+			found++
 			before = form[:next]
 			after = form[next+len(field):]
 		}

@@ -175,7 +175,8 @@ func newJWTAuth(a *authSpec, key string, text func(template) string) (authentica
 		return nil, errKey
 	}
 	auth := &jwtAuth{key: parsed[0], claims: map[string]any{}}
-	auth.key.ID, auth.key.Chain = cmp.Or(text(a.keyID), auth.key.ID), nil
+	auth.key.ID = cmp.Or(text(a.keyID), auth.key.ID)
+	auth.key.Chain = nil
 	for name, t := range a.claims {
 		if claim := text(t); claim != "" {
 			auth.claims[name] = claim
@@ -189,7 +190,8 @@ func newJWTAuth(a *authSpec, key string, text func(template) string) (authentica
 
 func (a *jwtAuth) sign() (string, error) {
 	now := time.Now()
-	a.claims["iat"], a.claims["exp"] = now.Unix(), now.Add(jwtLifetime).Unix()
+	a.claims["iat"] = now.Unix()
+	a.claims["exp"] = now.Add(jwtLifetime).Unix()
 	claims, _ := json.Marshal(a.claims) // can't fail for strings and numbers
 	return a.key.SignToken(keys.ES256, claims)
 }

@@ -38,8 +38,11 @@ func (e *eventsSpec) readHosts(r *reader, n node) {
 		}
 		if f.value.kind != kindObject {
 			readURL(f.value)
-		} else if r.object(f.value, map[string]func(node){"url": readURL, "back": r.duration(&h.back)}); h.url == nil {
-			r.fail(f.value, "needs url")
+		} else {
+			r.object(f.value, map[string]func(node){"url": readURL, "back": r.duration(&h.back)})
+			if h.url == nil {
+				r.fail(f.value, "needs url")
+			}
 		}
 		e.hosts = append(e.hosts, h)
 	}

@@ -167,11 +167,16 @@ func (p *pager) read(ctx context.Context) ([][]byte, error) {
 	case !spec.omitsEmpty || !array.isEmpty() || !isEmptyPage(answer.body):
 		return nil, p.malformed("page %d has no array at %s", p.values.page+1, spec.items)
 	}
-	p.values.document, p.values.header, p.values.last = answer.body, answer.header, nil
+	p.values.document = answer.body
+	p.values.header = answer.header
+	p.values.last = nil
 	if len(items) > 0 {
 		p.values.last = items[len(items)-1]
 		p.emptyPages = 0
-	} else if p.emptyPages++; p.emptyPages > maxEmptyPages {
+	} else {
+		p.emptyPages++
+	}
+	if p.emptyPages > maxEmptyPages {
 		return nil, p.malformed("more than %d pages in a row are empty", maxEmptyPages)
 	}
 	return items, nil

@@ -80,7 +80,8 @@ func (b *compiler) withParents(p place) textReader {
 		if step.index >= 0 {
 			kind = valueArray
 		}
-		parents, node = append(parents, parent{node.slot, kind}), node.child(step) // compile has added the path
+		parents = append(parents, parent{node.slot, kind})
+		node = node.child(step) // compile has added the path
 	}
 	return func(c *requestState) (string, bool) {
 		text, ok := read(c)

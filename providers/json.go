@@ -258,9 +258,11 @@ func (s *scanner) value(w *planNode) bool {
 	var ok bool
 	switch c := s.peek(); c {
 	case '{':
-		kind, ok = valueObject, s.nested((*scanner).object, w)
+		kind = valueObject
+		ok = s.nested((*scanner).object, w)
 	case '[':
-		kind, ok = valueArray, s.nested((*scanner).array, w)
+		kind = valueArray
+		ok = s.nested((*scanner).array, w)
 	case '"':
 		kind = valueString
 		ok = s.quoted()

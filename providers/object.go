@@ -97,7 +97,8 @@ func (s *spec) compileObjects(key []template, secrets []inbox.Secret) (func(*inb
 			rule.from = key
 		}
 		if len(rule.from) > 0 {
-			readers[i], used = firstKey(b, "object", rule.from), append(used, rule.from...)
+			readers[i] = firstKey(b, "object", rule.from)
+			used = append(used, rule.from...)
 		}
 	}
 	readerOf := func(messageType string) textReader {

@@ -30,7 +30,8 @@ func (p *xmlPlan) add(name string) {
 	if p.names == nil {
 		p.names = map[string]bool{}
 	}
-	p.names[name], p.longest = true, max(p.longest, len(name))
+	p.names[name] = true
+	p.longest = max(p.longest, len(name))
 	p.needsRoot = p.needsRoot || strings.HasPrefix(name, anyRoot)
 }
 

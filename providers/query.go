@@ -218,9 +218,11 @@ func (item *Item) extendID(suffix string) {
 		item.MessageID = rawID(h)
 		item.Apart = ""
 	}
-	item.MessageID = item.MessageID + suffix
-	item.Apart = item.Apart + suffix
-	item.FormerID, item.FormerIDIsSecret = "", false // earlier releases stored nothing for such a source
+	item.MessageID += suffix
+	item.Apart += suffix
+	// Earlier releases stored nothing for such a source.
+	item.FormerID = ""
+	item.FormerIDIsSecret = false
 }
 
 // maxRemarkedParameters limits the remarks about one query.

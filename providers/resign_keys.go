@@ -36,7 +36,8 @@ func (s *resigner) compileKeys() {
 				one.texts = []string{text}
 				one.ids = []string{ring.ids[i]}
 				one.at = []int{ring.at[i]}
-				spec.signature.key, spec.signature.otherKeys = format, nil
+				spec.signature.key = format
+				spec.signature.otherKeys = nil
 				spec.signed = spec.signed[template:min(template+1, len(spec.signed))]
 				s.keys = append(s.keys, signingKey{
 					scheme: schemes[sig.scheme](&one), text: text, id: ring.ids[i],
@@ -92,8 +93,8 @@ func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry
 	// Where each item has its own signature, the rest of a message is unsigned, and may contain forged items. So unless
 	// the message is known to be the verified item, all signatures in it must still be valid. A token is the exception,
 	// because a sender who has it needs no forgery.
-	trusted := original.Trusted ||
-		(original.SecretID != "" && (s.v.spec.signature.each == nil || original.IsItem || s.scheme.Kind == resign.PlainSecret))
+	hasNoForgedItems := s.v.spec.signature.each == nil || original.IsItem || s.scheme.Kind == resign.PlainSecret
+	trusted := original.Trusted || (original.SecretID != "" && hasNoForgedItems)
 	used := &signingKey{reading: -1}
 	if !trusted || len(s.keys) > 1 {
 		// The original signature shows how the provider reads the secret, and which template it signs.

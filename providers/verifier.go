@@ -262,7 +262,8 @@ func (v *Verifier) split(c *requestState) ([]Item, Reason) {
 		c.detail = fmt.Sprintf("there is no memory for %d items", count)
 		return nil, TooLarge
 	}
-	items, envelope := make([]Item, 0, count), envelopeOf(c.document(), array, v.spec.items.in.path)
+	items := make([]Item, 0, count)
+	envelope := envelopeOf(c.document(), array, v.spec.items.in.path)
 	c.isBatch = count > 1
 	for body := range array.items() {
 		if decoded {

@@ -27,7 +27,8 @@ func (c *Catalog) Warnings(src *inbox.Source) []string {
 // dropUnusedIdentity removes the templates that a source with these settings never reads.
 func (s *spec) dropUnusedIdentity() {
 	if len(s.identity.bizKey.types) == 0 { // the sheet only suggests a key
-		s.identity.bizKey.from, s.items.identity.bizKey.from = nil, nil
+		s.identity.bizKey.from = nil
+		s.items.identity.bizKey.from = nil
 	}
 	if !s.items.split {
 		s.items.identity = identitySpec{}

@@ -104,7 +104,8 @@ func (m *Outgoing) Headers(system string, attributes ...Attribute) []inbox.Queue
 				}
 				done[displacedPrefix+name] = true
 			}
-			done["Inbox-Original-"+name], done[name] = true, !isReserved(name)
+			done["Inbox-Original-"+name] = true
+			done[name] = !isReserved(name)
 			overrides := func(a Attribute) bool { return a.Overrides && a.Name == h.Name }
 			if isReserved(name) || slices.ContainsFunc(attributes, overrides) {
 				h.Name = OriginalPrefix + h.Name

@@ -232,7 +232,7 @@ func (r *workerRun) reportResults(ctx context.Context) {
 		for len(batch) < maxItems && size < maxRequest && len(r.results) > 0 {
 			next := <-r.results
 			batch = append(batch, next)
-			size = size + next.maxSize()
+			size += next.maxSize()
 		}
 		// A request may name a delivery only once; see claimBatches.
 		start := 0
@@ -324,7 +324,8 @@ func (r *workerRun) claimBatches() (batches [][]pulled.Claim) {
 			inBatch = make(map[string]bool)
 		}
 		last := len(batches) - 1
-		batches[last], inBatch[c.ID] = append(batches[last], c), true
+		batches[last] = append(batches[last], c)
+		inBatch[c.ID] = true
 	}
 	return batches
 }

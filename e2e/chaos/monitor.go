@@ -77,7 +77,8 @@ func handlerHealth(ctx context.Context, n *node, handler, token string) (state s
 func (m *monitor) record(s subject, fine bool, state string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.polls[s], m.states[s] = append(m.polls[s], checker.Poll{At: m.clock(), Fine: fine}), state
+	m.polls[s] = append(m.polls[s], checker.Poll{At: m.clock(), Fine: fine})
+	m.states[s] = state
 }
 
 // readiness returns nil if each instance's latest answer is newer than since, and is the wanted one.

@@ -39,7 +39,8 @@ func (p *storageProxy) serve(listener net.Listener, instance *node) {
 	forward := &httputil.ReverseProxy{
 		Transport: storageTransport, ErrorLog: log.New(io.Discard, "", 0),
 		Rewrite: func(r *httputil.ProxyRequest) { // the header Host is signed, so it stays
-			r.Out.URL.Scheme, r.Out.URL.Host = "http", p.gateway().Address.String()
+			r.Out.URL.Scheme = "http"
+			r.Out.URL.Host = p.gateway().Address.String()
 		},
 	}
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

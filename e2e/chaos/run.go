@@ -178,7 +178,8 @@ func (t *test) injectAll(ctx context.Context) error {
 			return err
 		}
 		if i > 0 {
-			t.faults[i-1].End, t.faults[i-1].Failover = w.safe, w.status.Timeline != timeline
+			t.faults[i-1].End = w.safe
+			t.faults[i-1].Failover = w.status.Timeline != timeline
 		}
 		timeline = w.status.Timeline
 		if i == len(selected) {

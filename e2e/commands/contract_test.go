@@ -468,7 +468,8 @@ INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', ''
 			want = append(want, http.StatusBadRequest, http.StatusUnprocessableEntity)
 		}
 		for _, status := range want {
-			if !slices.ContainsFunc(w.Seen[o.ID], func(got int) bool { return got == status || (status == 200 && got/100 == 2) }) {
+			matches := func(got int) bool { return got == status || (status == 200 && got/100 == 2) }
+			if !slices.ContainsFunc(w.Seen[o.ID], matches) {
 				t.Errorf("%s (%s %s): this test has no case that is answered %d", o.ID, o.Method, o.Path, status)
 			}
 		}

@@ -48,11 +48,11 @@ func TestHistory(t *testing.T) {
 		i.Call(t, http.MethodGet, "/stats/history"+query, nil, &history)
 		var sum counts
 		for _, step := range history.Items {
-			sum.accepted = sum.accepted + step.Accepted
-			sum.refused = sum.refused + step.Refused
-			sum.done = sum.done + step.Done
-			sum.failed = sum.failed + step.Failed
-			sum.parked = sum.parked + step.Parked
+			sum.accepted += step.Accepted
+			sum.refused += step.Refused
+			sum.done += step.Done
+			sum.failed += step.Failed
+			sum.parked += step.Parked
 			if age := time.Since(step.At); age < 0 || step.At.Before(history.From) {
 				t.Errorf("a step of %s begins %s ago, the history at %s", query, age, history.From)
 			}

@@ -97,7 +97,8 @@ func (b *Builder) BuildDelivery(ctx context.Context, c inbox.Claim, m *inbox.Mes
 	// The attempt may have an older handler than the snapshot from which the secrets come.
 	if now := snapshot.Handler(a.Handler.ID); now != nil && source != nil && !now.SubscribesTo(source.Name) {
 		unsubscribed := *a.Handler
-		unsubscribed.Sources, a.Handler = nil, &unsubscribed
+		unsubscribed.Sources = nil
+		a.Handler = &unsubscribed
 	}
 	if b.Backlogs == nil || (source != nil && a.Handler.SubscribesTo(source.Name)) {
 		return b.buildFrom(snapshot, c.SourceID, m, a)

@@ -78,7 +78,8 @@ func (db *DB) SummarizeAudit(
 		return inbox.AuditPage{}, fmt.Errorf("summarize the audit log: %w", pg.MapError(err))
 	}
 	if len(page.Items) > limit {
-		page.Items, page.Next = page.Items[:limit], page.Items[limit-1].ID
+		page.Items = page.Items[:limit]
+		page.Next = page.Items[limit-1].ID
 	}
 	return page, nil
 }

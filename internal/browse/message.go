@@ -169,7 +169,8 @@ func addDeliveries(ctx context.Context, conn pg.Conn, messages []*inbox.MessageS
 	byID := make(map[int64]*inbox.MessageState, len(messages))
 	since := messages[0].ReceivedAt
 	for i, m := range messages {
-		ids[i], byID[m.ID] = m.ID, m
+		ids[i] = m.ID
+		byID[m.ID] = m
 		if m.ReceivedAt.Before(since) {
 			since = m.ReceivedAt
 		}

@@ -50,7 +50,8 @@ func MisspelledTypes(
 		globs = append(globs, h.MessageTypes...)
 		for _, s := range sources {
 			if h.SubscribesTo(s.Name) && within.Source(s.ID) {
-				subscribed[i], read[s.ID] = append(subscribed[i], s.ID), true
+				subscribed[i] = append(subscribed[i], s.ID)
+				read[s.ID] = true
 			}
 		}
 		slices.Sort(subscribed[i])

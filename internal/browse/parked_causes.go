@@ -30,7 +30,8 @@ const (
 
 // causeArgs adds the arguments for ofCause.
 func causeArgs(w *walkArgs, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
-	args["last_class"], args["last_status"] = string(w.lastClass), w.lastStatus
+	args["last_class"] = string(w.lastClass)
+	args["last_status"] = w.lastStatus
 	return args
 }
 

@@ -78,7 +78,8 @@ func (db *DB) searchedUntil(ctx context.Context, f inbox.Filter, next *inbox.Del
 	}
 	err = db.pool.QueryRow(ctx, statement, pg.Planned, pgx.StrictNamedArgs{"id": next.Message}).Scan(&at)
 	if errors.Is(err, pgx.ErrNoRows) {
-		*next, err = inbox.DeliveryID{}, nil
+		*next = inbox.DeliveryID{}
+		err = nil
 	}
 	return at, err
 }
@@ -167,7 +168,7 @@ func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (
 		}
 		m.Headers = nil
 		m.Body = nil
-		s.Messages = s.Messages + 1
+		s.Messages++
 		s.next = m.ID
 		if yes {
 			found = append(found, m)
@@ -204,8 +205,12 @@ func (db *DB) AddPayloads(ctx context.Context, messages []*inbox.MessageState) e
 	}
 	statement := readPayloads
 	args := pgx.StrictNamedArgs{"ids": ids.IDs, "from": ids.First, "to": ids.Last}
-	if first, last := slices.Min(ids.IDs), slices.Max(ids.IDs); last-first < 2*int64(len(ids.IDs)) {
-		statement, args["first"], args["last"] = readPayloadsNear, first, last
+	first := slices.Min(ids.IDs)
+	last := slices.Max(ids.IDs)
+	if last-first < 2*int64(len(ids.IDs)) {
+		statement = readPayloadsNear
+		args["first"] = first
+		args["last"] = last
 	}
 	rows, _ := db.pool.Query(ctx, statement, pg.Planned, args)
 	var (
@@ -213,7 +218,8 @@ func (db *DB) AddPayloads(ctx context.Context, messages []*inbox.MessageState) e
 		headers, body []byte
 	)
 	_, err := pgx.ForEachRow(rows, []any{&id, &headers, &body}, func() error {
-		byID[id].Headers, byID[id].Body = headers, body
+		byID[id].Headers = headers
+		byID[id].Body = body
 		headers, body = nil, nil
 		return nil
 	})

@@ -66,7 +66,9 @@ func (s *TextSearch) In(c Candidate) bool {
 			err = errEncrypted
 		} else {
 			found = s.has(appendEvent(nil, event))
-			s.latest.Before, s.latest.After = "", "" // the API doesn't show the decrypted event
+			// The API doesn't show the decrypted event.
+			s.latest.Before = ""
+			s.latest.After = ""
 		}
 	}
 	if !found && err != nil {

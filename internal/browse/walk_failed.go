@@ -19,7 +19,8 @@ func failedOnly(f inbox.Filter) bool {
 
 // failedMatch adds the arguments for the condition on failed attempts in walkFailed and readFailed.
 func failedMatch(f inbox.Filter, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
-	args["class"], args["response_status"] = string(f.ErrorClass), 0
+	args["class"] = string(f.ErrorClass)
+	args["response_status"] = 0
 	if f.ResponseStatus >= inbox.LeastFailed {
 		args["response_status"] = f.ResponseStatus
 	}

@@ -65,7 +65,7 @@ func (db *DB) stepHandler(
 			return nil, 0, 0, err
 		}
 		found = append(found, more...)
-		looked = looked + cost
+		looked += cost
 		if full != 0 {
 			rest = full
 			break

@@ -90,7 +90,8 @@ func statusStatement(w *walkArgs) (string, pgx.StrictNamedArgs) {
 		return walkUndelivered, args
 	}
 	w.step = liveStep
-	args["statuses"], args["step"] = append([]inbox.Status{w.status}, w.also...), w.step
+	args["statuses"] = append([]inbox.Status{w.status}, w.also...)
+	args["step"] = w.step
 	return walkUnfinished, causeArgs(w, args)
 }
 

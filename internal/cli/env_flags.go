@@ -21,7 +21,8 @@ func RestrictEnvFlags(k *kong.Kong) error {
 		if command, ok := node.(*kong.Node); ok && command.Name != "serve" {
 			for _, flag := range command.Flags {
 				if !slices.Contains(envFlags, flag.Name) {
-					flag.Envs, flag.Tag.Envs = nil, nil
+					flag.Envs = nil
+					flag.Tag.Envs = nil
 				}
 			}
 		}

@@ -204,7 +204,9 @@ func (c *IO) UseStoredLogin(k *kong.Context) error {
 		return err
 	case login != nil:
 		login.stderr = c.Err
-		c.Login, flags.Login, flags.API = login, login, login.URL
+		c.Login = login
+		flags.Login = login
+		flags.API = login.URL
 		if !hasToken {
 			token.Target.SetString(login.Token)
 		} else {

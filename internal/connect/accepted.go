@@ -40,7 +40,7 @@ func (s *Safeguards) MarkAccepted(ctx context.Context, found []Missing) error {
 	for i := range found {
 		if m := &found[i]; accepted[key{m.Kind, m.Subject}] {
 			m.Severity = inbox.SeverityNote
-			m.Problem = m.Problem + " This was accepted."
+			m.Problem += " This was accepted."
 		}
 	}
 	return nil

@@ -53,7 +53,8 @@ func Review(
 			return c.advisedVariant != "" && changesBody(catalog, s, c.advisedVariant, handlers)
 		})
 		for _, m := range reviewSource(s, plan, has) {
-			m.Source, m.Subject.Source = s.Name, s.ID
+			m.Source = s.Name
+			m.Subject.Source = s.ID
 			found = append(found, m)
 		}
 		for _, h := range handlers {
@@ -61,7 +62,8 @@ func Review(
 				continue
 			}
 			for _, m := range reviewHandler(h, plan) {
-				m.Handler, m.Subject.Handler = h.Name, h.ID
+				m.Handler = h.Name
+				m.Subject.Handler = h.ID
 				if !reported[m.ID()] {
 					found = append(found, m)
 					reported[m.ID()] = true

@@ -187,8 +187,8 @@ func (db *DB) tables(ctx context.Context) (tables []inbox.Table, err error) {
 			return nil
 		}
 		t := &tables[i]
-		t.Rows.N = t.Rows.N + p.Rows.N
-		t.Bytes = t.Bytes + p.Bytes
+		t.Rows.N += p.Rows.N
+		t.Bytes += p.Bytes
 		if p.To.After(t.Until) {
 			t.Until = p.To
 		}

@@ -144,7 +144,7 @@ func (e *eraser) decide(
 		item := inbox.ErasureItem{ID: m.ID, ReceivedAt: m.ReceivedAt, Source: m.Source, MessageType: m.MessageType}
 		for _, d := range unfinished {
 			if d.Message == m.ID {
-				item.Unfinished = item.Unfinished + 1
+				item.Unfinished++
 				item.Left = cmp.Or(item.Left, e.obstacle(d))
 			}
 		}

@@ -519,8 +519,8 @@ func TestErasureByText(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		planned = planned + len(page.Messages)
-		requests = requests + len(page.Quarantined)
+		planned += len(page.Messages)
+		requests += len(page.Quarantined)
 		cursor = page.Next
 	}
 	if planned != 251 || requests != 1 || f.erasedIDs(t) != "" {

@@ -41,7 +41,8 @@ func (db *DB) CreateErasure(ctx context.Context, by inbox.Actor, e *inbox.Erasur
 	personal := make(map[string]string)
 	for name, value := range filters.Personal(&e.Filter) {
 		if *value != "" {
-			personal[name], *value = *value, ""
+			personal[name] = *value
+			*value = ""
 		}
 	}
 	e.By = by
@@ -297,7 +298,7 @@ func progressArgs(job *storedErasure, r inbox.ErasureReport) pgx.StrictNamedArgs
 		case item.Left == "":
 			erased, discarded = erased+1, discarded+item.Unfinished
 			if at >= 0 {
-				left = left - 1
+				left--
 				listed = slices.Delete(listed, at, at+1)
 			}
 		case at < 0:

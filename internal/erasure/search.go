@@ -40,7 +40,7 @@ func (db *DB) PlanErasure(
 	}
 	report := page.complete(e.report)
 	if spooled > 0 {
-		report.Unsearched = report.Unsearched + spooled
+		report.Unsearched += spooled
 		report.UnsearchedDetail = inSpool
 	}
 	return report, nil
@@ -122,7 +122,7 @@ func (p *erasurePage) searchQuarantine(ctx context.Context, f inbox.Filter, afte
 		if found {
 			p.requests = append(p.requests, requests[i].ID)
 		}
-		p.searched = p.searched + 1
+		p.searched++
 		p.next = &inbox.ErasureCursor{After: requests[i].ID}
 	}
 	return nil

@@ -33,7 +33,7 @@ type eventBuffer struct {
 func (buf *eventBuffer) add(e *providers.Event) {
 	if !e.Time.Before(buf.earliest) && (buf.ceiling.IsZero() || e.Time.Before(buf.ceiling)) {
 		buf.events = append(buf.events, *e)
-		buf.bytes = buf.bytes + sizeOf(e)
+		buf.bytes += sizeOf(e)
 	}
 }
 

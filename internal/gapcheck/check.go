@@ -168,7 +168,9 @@ func (c *check) finish(ctx context.Context, cause error) error {
 			r.WaitUntil = now.Add(wait)
 		}
 		if counted {
-			r.Failures, r.Failing, r.Error = r.Failures+1, isFailing(r, permanent), inbox.ValidText(c.Error)
+			r.Failing = isFailing(r, permanent)
+			r.Failures = r.Failures + 1
+			r.Error = inbox.ValidText(c.Error)
 		} else if cause == nil {
 			c.succeeded(r, now)
 		}

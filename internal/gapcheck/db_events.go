@@ -125,7 +125,8 @@ func (db *DB) DismissGaps(ctx context.Context, by inbox.Actor, source *inbox.Sou
 			if r.SkippedFrom.IsZero() {
 				return
 			}
-			after["skipped_from"], after["skipped_until"] = r.SkippedFrom.UTC(), r.SkippedUntil.UTC()
+			after["skipped_from"] = r.SkippedFrom.UTC()
+			after["skipped_until"] = r.SkippedUntil.UTC()
 			if r.SkippedUntil.After(r.CheckedFrom) { // the source must not seem complete for that span
 				r.CheckedFrom = r.SkippedUntil
 			}

@@ -148,7 +148,8 @@ func (db *DB) gapStates(ctx context.Context, within *inbox.Reach) (map[int64]*in
 	if err != nil {
 		return nil, err
 	}
-	args["limit"], args["types"] = gapCountLimit, inbox.MaxGapTypes
+	args["limit"] = gapCountLimit
+	args["types"] = inbox.MaxGapTypes
 	rows, _ = db.pool.Query(ctx, readGapStates, pg.Planned, args)
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (g inbox.GapState, err error) {
 		err = row.Scan(&g.SourceID, &g.At, &g.Missing.N, &g.Refused.N, pg.Nullable(&g.Oldest), &g.Problem,
@@ -158,8 +159,10 @@ func (db *DB) gapStates(ctx context.Context, within *inbox.Reach) (map[int64]*in
 	states := make(map[int64]*inbox.GapState, len(list))
 	for _, g := range list {
 		capped := g.Missing.N+g.Refused.N == gapCountLimit
-		g.Missing.AtLeast, g.Refused.AtLeast = capped && g.Missing.N > 0, capped && g.Refused.N > 0
-		g.GapRecord, states[g.SourceID] = records[g.SourceID], &g
+		g.Missing.AtLeast = capped && g.Missing.N > 0
+		g.Refused.AtLeast = capped && g.Refused.N > 0
+		states[g.SourceID] = &g
+		g.GapRecord = records[g.SourceID]
 	}
 	return states, err
 }

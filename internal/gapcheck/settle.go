@@ -117,7 +117,7 @@ func (c *check) decide(ctx context.Context, s *slice, o *outcome, event provider
 		found.Problem = c.prepare(&event)
 		if found.Problem == "" {
 			o.toStore = append(o.toStore, event)
-			o.bytes = o.bytes + len(event.Item.Body)
+			o.bytes += len(event.Item.Body)
 			return nil
 		}
 	}

@@ -123,7 +123,7 @@ func (c *check) read(ctx context.Context, s *slice, buffer *eventBuffer) error {
 	for event, err := range c.list.List(ctx, from, s.to) {
 		if why, ok := unreadable(err); ok {
 			if !again {
-				s.unreadable = s.unreadable + 1
+				s.unreadable++
 				s.whyUnreadable = why
 			}
 			continue
@@ -135,7 +135,7 @@ func (c *check) read(ctx context.Context, s *slice, buffer *eventBuffer) error {
 			s.listed++
 		}
 		batch = append(batch, event)
-		bytes = bytes + sizeOf(&event)
+		bytes += sizeOf(&event)
 		if len(batch) == batchSize || bytes > batchBytes {
 			if err := flush(); err != nil {
 				return err
@@ -206,9 +206,9 @@ func (c *check) advance(ctx context.Context, s *slice) error {
 	c.Position = s.to
 	c.Reading = 0
 	c.savedAt = time.Now()
-	c.Listed = c.Listed + s.listed
-	c.Other = c.Other + s.other
-	c.Unreadable = c.Unreadable + s.unreadable
+	c.Listed += s.listed
+	c.Other += s.other
+	c.Unreadable += s.unreadable
 	for name, n := range s.otherTypes {
 		if len(c.OtherTypes) < inbox.MaxGapTypes || c.OtherTypes[name] > 0 {
 			c.OtherTypes[name] += n

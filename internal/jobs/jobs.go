@@ -244,8 +244,8 @@ func (db *DB) countUnfinished(ctx context.Context, j *inbox.Job, started time.Ti
 					continue
 				}
 				c := &counts[i]
-				c.Deliveries = c.Deliveries + 1
-				total = total + 1
+				c.Deliveries++
+				total++
 				if c.NextRetryTime.IsZero() || d.NextRetryTime.Before(c.NextRetryTime) {
 					c.NextRetryTime = d.NextRetryTime
 				}

@@ -45,7 +45,9 @@ func (db *DB) missedItems(ctx context.Context, m *inbox.MessageState, h *inbox.H
 		return nil, nil
 	}
 	subscribed, stopped, err := db.registry.Subscribers(ctx, m, []*inbox.Handler{h})
-	m.Headers, m.Body = nil, nil // free the memory: a step has hundreds of messages
+	// Free the memory: a step has hundreds of messages.
+	m.Headers = nil
+	m.Body = nil
 	if err != nil || len(subscribed) == 0 {
 		return nil, err
 	}

@@ -160,14 +160,14 @@ func (t *jobTally) next() (index int, read time.Time) {
 func (t *jobTally) sum() *inbox.JobOutcome {
 	sum := &inbox.JobOutcome{Uncounted: t.job.Moved}
 	for _, c := range t.chunks {
-		sum.Delivered = sum.Delivered + c.Delivered
-		sum.Failed = sum.Failed + c.Failed
-		sum.Parked = sum.Parked + c.Parked
-		sum.Pending = sum.Pending + c.Pending
-		sum.Held = sum.Held + c.Held
-		sum.Expired = sum.Expired + c.Expired
-		sum.MarkedDone = sum.MarkedDone + c.MarkedDone
-		sum.Discarded = sum.Discarded + c.Discarded
+		sum.Delivered += c.Delivered
+		sum.Failed += c.Failed
+		sum.Parked += c.Parked
+		sum.Pending += c.Pending
+		sum.Held += c.Held
+		sum.Expired += c.Expired
+		sum.MarkedDone += c.MarkedDone
+		sum.Discarded += c.Discarded
 		sum.Superseded += c.Superseded
 		sum.FirstAttemptFailed += c.FirstAttemptFailed
 		sum.Uncounted = max(sum.Uncounted-c.deliveries, 0)
@@ -316,8 +316,8 @@ func (db *DB) countChunk(ctx context.Context, t *jobTally, index int) error {
 		&c.CountedAt, &failed, &p.Obstacle, &p.Deliveries, &p.Example.Message, &p.Example.Handler, &p.SourceID,
 		&p.Handler, &p.Class, &p.ResponseStatus, &p.Error, &p.ResponseBody,
 	}, func() error {
-		c.deliveries = c.deliveries + p.Deliveries
-		c.FirstAttemptFailed = c.FirstAttemptFailed + failed
+		c.deliveries += p.Deliveries
+		c.FirstAttemptFailed += failed
 		*cmp.Or(counts[p.Obstacle], obstacles[p.Obstacle]) += p.Deliveries
 		if obstacles[p.Obstacle] != nil {
 			c.Problems = append(c.Problems, p)

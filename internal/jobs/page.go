@@ -83,10 +83,10 @@ func (db *DB) selectForJob(
 	undecided, failure := matcher.Undecided(searched)
 	unsearched, detail := matcher.Unsearched(searched)
 	s.Next = next
-	plan.Searched = plan.Searched + searched
-	plan.Undecided = plan.Undecided + undecided
+	plan.Searched += searched
+	plan.Undecided += undecided
 	plan.Failure = cmp.Or(plan.Failure, failure)
-	plan.Unsearched = plan.Unsearched + unsearched
+	plan.Unsearched += unsearched
 	plan.UnsearchedDetail = cmp.Or(plan.UnsearchedDetail, detail)
 	return s, cmp.Or(err, failed)
 }

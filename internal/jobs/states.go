@@ -80,7 +80,9 @@ func (db *DB) readAhead(
 				states[o] = append(states[o], s)
 			}
 		}
-		all.Messages, all.Next, j.Cursor = append(all.Messages, part.Messages...), part.Next, part.Next
+		all.Messages = append(all.Messages, part.Messages...)
+		all.Next = part.Next
+		j.Cursor = part.Next
 		if all.Next == 0 || len(all.Messages) >= readAheadMessages || time.Since(began) > readAheadTime {
 			break
 		}

@@ -166,7 +166,8 @@ func (db *DB) store(ctx context.Context, i *Indexing, page []inbox.Message) erro
 		"source": i.SourceID, "run": i.run, "cursor": i.cursor, "examined": len(page), "next": i.bottom, "reached": nil,
 	}
 	for _, m := range page {
-		progress["next"], progress["reached"] = m.ID, m.ReceivedAt
+		progress["next"] = m.ID
+		progress["reached"] = m.ReceivedAt
 		withValues += min(len(m.LookupValues), 1)
 		for _, v := range m.LookupValues {
 			ids = append(ids, m.ID)

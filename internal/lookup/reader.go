@@ -30,7 +30,8 @@ func (r *Reader) Values(source *inbox.Source, m *inbox.Message) []inbox.LookupVa
 		// A key that has become invalid with another sheet must not refuse a message. The API reports it at the next
 		// change of the source.
 		c.read, _ = r.Catalog.LookupKeys(source)
-		c.source, c.hasParents = source, r.Catalog.OwnKey(source) != nil
+		c.source = source
+		c.hasParents = r.Catalog.OwnKey(source) != nil
 		r.bySource.Store(source.ID, c)
 	}
 	if !c.hasParents {

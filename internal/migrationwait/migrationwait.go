@@ -183,7 +183,8 @@ func (w *watcher) name(blockers []session) {
 	}
 	var names []string
 	for _, s := range blockers {
-		w.named[s.PID], names = true, append(names, s.String())
+		w.named[s.PID] = true
+		names = append(names, s.String())
 	}
 	what := "a transaction" // CREATE INDEX CONCURRENTLY waits for all that are older
 	if table := blockers[0].Table; table != "" {

@@ -168,7 +168,8 @@ func (s *suspect) store(batch *pgx.Batch) {
 	case awaited:
 		batch.Queue(keepSuspect, args)
 	case broken:
-		args["resend"], args["replayed"] = s.resend, s.latest[0].IsRepeat
+		args["resend"] = s.resend
+		args["replayed"] = s.latest[0].IsRepeat
 		batch.Queue(reportSuspect, args)
 	}
 }

@@ -9,9 +9,11 @@ import (
 
 // WithReach adds the arguments of a statement that is limited by a Reach. NULL allows everything.
 func WithReach(r *inbox.Reach, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
-	args["sources"], args["handlers"] = []int64(nil), []int64(nil)
+	args["sources"] = []int64(nil)
+	args["handlers"] = []int64(nil)
 	if r != nil {
-		args["sources"], args["handlers"] = r.Sources, r.Handlers
+		args["sources"] = r.Sources
+		args["handlers"] = r.Handlers
 	}
 	return args
 }

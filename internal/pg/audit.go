@@ -46,7 +46,9 @@ func AuditAlone(ctx context.Context, pool Pool, by inbox.Actor, c Change) error 
 
 // WithActor adds the arguments that every statement that writes to the audit log needs.
 func WithActor(by inbox.Actor, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
-	args["actor"], args["token"] = inbox.ValidText(by.Name), OrNull(by.TokenID)
-	args["reason"], args["note"] = inbox.ValidText(by.Reason), inbox.ValidText(by.Note)
+	args["actor"] = inbox.ValidText(by.Name)
+	args["token"] = OrNull(by.TokenID)
+	args["reason"] = inbox.ValidText(by.Reason)
+	args["note"] = inbox.ValidText(by.Note)
 	return args
 }

@@ -28,7 +28,8 @@ func QueryMessages(ctx context.Context, conn Conn, columns string, claims []inbo
 	ids := make([]int64, len(claims))
 	received := make([]time.Time, len(claims))
 	for i, c := range claims {
-		ids[i], received[i] = c.Message, c.ReceivedAt
+		ids[i] = c.Message
+		received[i] = c.ReceivedAt
 	}
 	first := slices.MinFunc(received, time.Time.Compare).UTC()
 	last := slices.MaxFunc(received, time.Time.Compare).UTC()

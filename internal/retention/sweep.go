@@ -55,8 +55,8 @@ func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.
 		if err != nil {
 			return err
 		}
-		sweep.Deleted = sweep.Deleted + tag.RowsAffected()
-		sweep.Kept = sweep.Kept + past - tag.RowsAffected()
+		sweep.Deleted += tag.RowsAffected()
+		sweep.Kept += past - tag.RowsAffected()
 		sweep.Done = last
 		if !last {
 			return nil
@@ -203,7 +203,7 @@ func (db *DB) Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep
 		if err := tx.QueryRow(ctx, sweeps[table].page, pg.Planned, args).Scan(&deleted); err != nil {
 			return err
 		}
-		sweep.Deleted = sweep.Deleted + deleted
+		sweep.Deleted += deleted
 		sweep.Done = last
 		return nil
 	})

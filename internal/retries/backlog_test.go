@@ -96,7 +96,7 @@ func (w *world) freeSlot(rise *retries.Rise, r *inbox.Result, free func()) {
 
 func (b *backlogRun) count(r *inbox.Result) {
 	if r.Verdict == inbox.VerdictDone {
-		b.accepted = b.accepted + 1
+		b.accepted++
 		b.inARow = 0
 		return
 	}
@@ -134,8 +134,8 @@ func (b *backlogRun) answer() *inbox.Result {
 	if app.workers > 0 {
 		worker := slices.Index(b.workerFree, slices.Min(b.workerFree))
 		wait := max(b.workerFree[worker]-b.now, 0)
-		b.queued = b.queued + wait
-		takes = takes + wait
+		b.queued += wait
+		takes += wait
 		b.workerFree[worker] = b.now + takes
 	}
 	b.open, b.mostOpen = b.open+1, max(b.mostOpen, b.open+1)

@@ -23,10 +23,10 @@ func (sum *totals) add(h harm) {
 	for i, n := range h.runs {
 		sum.runs[i] = max(sum.runs[i], n)
 	}
-	sum.calls = sum.calls + h.calls
-	sum.repeats = sum.repeats + h.repeats
-	sum.missing = sum.missing + h.missing
-	sum.stale = sum.stale + h.stale
+	sum.calls += h.calls
+	sum.repeats += h.repeats
+	sum.missing += h.missing
+	sum.stale += h.stale
 	sum.waits, sum.longest = append(sum.waits, h.waits...), append(sum.longest, quantile(h.waits, 1))
 	if h.drain > 0 {
 		sum.drains = append(sum.drains, h.drain)

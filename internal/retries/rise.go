@@ -107,7 +107,7 @@ func (r *Rise) mostSlots(h *inbox.Handler, now time.Time) int {
 func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 	request := Request{sentAt: now, slots: r.Slots(h, now), bytes: bytes, inAddedSlot: len(r.inFlight) >= h.Concurrency}
 	r.inFlight = append(r.inFlight, request)
-	r.bytes = r.bytes + bytes
+	r.bytes += bytes
 	if request.inAddedSlot {
 		r.lead.addedSlotUsedAt = now
 	}
@@ -118,7 +118,9 @@ func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 	switch {
 	case r.bytes >= mostBytes: // with bodies of 4 MiB, 16 slots remain
 		slotsThatFit := mostBytes / (r.bytes / len(r.inFlight))
-		r.ramp.slots, r.ramp.target, r.ramp.obstacle = min(r.ramp.slots, slotsThatFit), 0, tally.LargeBodies
+		r.ramp.slots = min(r.ramp.slots, slotsThatFit)
+		r.ramp.target = 0
+		r.ramp.obstacle = tally.LargeBodies
 	case full:
 		r.ramp.step(request.slots, now)
 	}
@@ -156,7 +158,7 @@ func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, 
 func (r *Rise) removeInFlight(request Request) {
 	at := slices.Index(r.inFlight, request)
 	r.inFlight = slices.Delete(r.inFlight, at, at+1)
-	r.bytes = r.bytes - request.bytes
+	r.bytes -= request.bytes
 }
 
 // signOfQuota returns why the app's quota seems to be used up, or "" if it doesn't.

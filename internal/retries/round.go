@@ -50,9 +50,9 @@ func (r *round) add(result *inbox.Result) {
 		return
 	}
 	took := float64(result.Duration)
-	r.accepted = r.accepted + 1
-	r.sum = r.sum + took
-	r.squares = r.squares + took*took
+	r.accepted++
+	r.sum += took
+	r.squares += took * took
 }
 
 func (r *round) mean() time.Duration { return time.Duration(r.sum / float64(max(r.accepted, 1))) }

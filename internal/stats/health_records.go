@@ -33,7 +33,9 @@ func (db *DB) readHealthRecords(ctx context.Context, within *inbox.Reach, v *inb
 	_, err := pgx.ForEachRow(rows,
 		[]any{&r.SourceID, &r.HandlerID, &r.State, &r.Since, &wait, &r.Wait.Count, &oldest, &r.Announced, &changed},
 		func() error {
-			r.Wait.Since, r.Wait.Oldest, r.ChangedAt = pg.OrZero(wait), pg.OrZero(oldest), pg.OrZero(changed)
+			r.Wait.Since = pg.OrZero(wait)
+			r.Wait.Oldest = pg.OrZero(oldest)
+			r.ChangedAt = pg.OrZero(changed)
 			v.Records[r.Subject] = r
 			return nil
 		})

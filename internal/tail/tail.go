@@ -183,7 +183,7 @@ func (db *DB) readSpan(ctx context.Context, f inbox.Filter, p tailPosition) (pag
 			page.More = true
 			return page, nil
 		}
-		span.Table = span.Table + 1
+		span.Table++
 		span.After = tailRowKey{}
 	}
 	page.Next = tailPosition{Seen: p.Span.Until}.String()
@@ -297,7 +297,8 @@ func (db *DB) nextSpan(ctx context.Context, seen tailView) (*tailSpan, error) {
 	if now := before.mark.At; now.Before(seen.Young.At) {
 		// The clock was set back, so restart the times from now.
 		from.At = now.Add(-tailSlack)
-		until.Mark.At, until.Young.At = from.At, now
+		until.Mark.At = from.At
+		until.Young.At = now
 	}
 	for _, t := range seen.Open {
 		if mayHaveEnded(t, before, after) {

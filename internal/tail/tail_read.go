@@ -143,7 +143,9 @@ func scanNewAttempt(row pgx.CollectableRow) (*ledgerRow, error) {
 	err := row.Scan(&r.Message, &r.DeliveryID.Handler, &r.Handler, &r.SourceID, &r.Source, &r.key.At, &r.ClaimSeq,
 		&r.ReplayNo, &r.RetryCount, &r.ResponseStatus, &duration, &r.LastError, &r.no, &r.isWanted)
 	r.Duration = pg.OrZero(duration)
-	r.key.ID, r.key.Handler, r.key.ClaimSeq = r.Message, r.DeliveryID.Handler, r.ClaimSeq
+	r.key.ID = r.Message
+	r.key.Handler = r.DeliveryID.Handler
+	r.key.ClaimSeq = r.ClaimSeq
 	return &r, err
 }
 
@@ -161,7 +163,9 @@ func scanNewOutcome(row pgx.CollectableRow) (*ledgerRow, error) {
 	r.ClaimedAt = pg.OrZero(claimedAt)
 	r.Status = inbox.Status(result)
 	r.FinishedAt = r.key.At
-	r.key.ID, r.key.Handler, r.key.ClaimSeq = r.Message, r.DeliveryID.Handler, r.ClaimSeq
+	r.key.ID = r.Message
+	r.key.Handler = r.DeliveryID.Handler
+	r.key.ClaimSeq = r.ClaimSeq
 	return &r, err
 }
 

@@ -284,7 +284,8 @@ func (s *mysqlStore) State(ctx context.Context, limit int) (state inbox.OutboxSt
 		state.At = timeOf(now)
 		state.OldestDue = timeOf(due)
 		state.OldestParked = timeOf(oldest)
-		state.Pending.AtLeast, state.Parked.AtLeast = state.Pending.N >= int64(limit), state.Parked.N >= int64(limit)
+		state.Pending.AtLeast = state.Pending.N >= int64(limit)
+		state.Parked.AtLeast = state.Parked.N >= int64(limit)
 		return err
 	}, mysqlCount, limit, limit)
 	return state, s.fail("count tasks", err)

@@ -38,7 +38,8 @@ func openPostgreSQL(
 	ctx context.Context, at *dsn.DSN, source *inbox.Source, settings inbox.OutboxSettings,
 ) (Store, error) {
 	// Qualify the table names instead of setting search_path, which a pooler may reject.
-	settings.Schema, at.Schema = cmp.Or(settings.Schema, at.Schema), ""
+	settings.Schema = cmp.Or(settings.Schema, at.Schema)
+	at.Schema = ""
 	cfg, err := at.PostgreSQL()
 	if err != nil {
 		return nil, badURL(err)
@@ -229,7 +230,8 @@ func (s *pgStore) State(ctx context.Context, limit int) (inbox.OutboxState, erro
 		if o.Parked.N > 0 {
 			o.OldestParked = *oldest
 		}
-		o.Pending.AtLeast, o.Parked.AtLeast = o.Pending.N >= int64(limit), o.Parked.N >= int64(limit)
+		o.Pending.AtLeast = o.Pending.N >= int64(limit)
+		o.Parked.AtLeast = o.Parked.N >= int64(limit)
 		return o, err
 	})
 	if err != nil {

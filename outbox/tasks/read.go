@@ -98,7 +98,8 @@ func complete(m *inbox.Message, headers, contentType *string) {
 	case len(m.BizKey) > textLimit || len(m.OrderingKey) > textLimit:
 		m.MarkUnusable("one of its keys has more than 1 MiB")
 	default:
-		m.ContentType, m.Headers = *contentType, headerLines(*headers)
+		m.ContentType = *contentType
+		m.Headers = headerLines(*headers)
 	}
 	m.BizKey = inbox.StoredKey(m.BizKey)
 	m.OrderingKey = inbox.StoredKey(m.OrderingKey)

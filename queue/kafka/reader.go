@@ -275,7 +275,9 @@ func (r *reader) buffer(ctx context.Context, fetches kgo.Fetches) (failed error)
 func (r *reader) bufferTopic(topic kgo.FetchTopic, rewound map[int32]kgo.EpochOffset) {
 	id := topicID(topic.TopicID)
 	if id.known() && r.offsets.id.known() && id != r.offsets.id {
-		r.stale, r.found = true, false // recreated between checkTopic and the client's own metadata request
+		// The topic was recreated between checkTopic and the client's own metadata request.
+		r.stale = true
+		r.found = false
 		return
 	}
 	for i, p := range topic.Partitions {

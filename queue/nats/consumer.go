@@ -232,7 +232,8 @@ func (r *reader) record(ctx context.Context, s *session, info *jetstream.Consume
 		// A newer reader may acknowledge this reader's messages.
 		mark := s.gaps.bookmark(s.feed, stops && isLatest)
 		old, ok := parseBookmark(has.Metadata[keyBookmark])
-		s.config.Metadata[keyBookmark], isOutdated = mark.String(), isOutdated || !ok || mark.outdates(old)
+		s.config.Metadata[keyBookmark] = mark.String()
+		isOutdated = isOutdated || !ok || mark.outdates(old)
 	}
 	if !isOutdated {
 		return nil

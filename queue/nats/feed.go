@@ -157,14 +157,14 @@ func (f *feed) add(m message) {
 		f.lost = true
 	default:
 		f.ahead = slices.Insert(f.ahead, i, m)
-		f.bytes = f.bytes + m.size
+		f.bytes += m.size
 	}
 	f.passed = max(f.passed, m.sequence)
 	for i := len(f.ahead) - 1; f.bytes > maxAhead && i >= max(f.handed, 1); i-- {
 		if m := &f.ahead[i]; !m.evicted {
 			m.QueueMessage = inbox.QueueMessage{}
 			m.evicted = true
-			f.bytes = f.bytes - m.size
+			f.bytes -= m.size
 		}
 	}
 }
@@ -229,7 +229,7 @@ func (f *feed) batch(n int, last uint64) []inbox.QueueMessage {
 			break
 		}
 		batch = append(batch, m.QueueMessage)
-		bytes = bytes + m.size
+		bytes += m.size
 	}
 	f.handed = len(batch)
 	return batch
@@ -241,7 +241,8 @@ func (f *feed) settle() (replies []string, more bool) {
 	defer f.mu.Unlock()
 	replies = make([]string, f.handed)
 	for i, m := range f.ahead[:f.handed] {
-		replies[i], f.bytes = m.reply, f.bytes-m.size
+		replies[i] = m.reply
+		f.bytes = f.bytes - m.size
 		f.settled = message{sequence: m.sequence, written: m.written}
 	}
 	f.ahead = slices.Delete(f.ahead, 0, f.handed)

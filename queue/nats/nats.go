@@ -76,7 +76,8 @@ func (l *link) authenticate() error {
 	c, o := l.Credentials, &l.options
 	if c.Empty() {
 		// NATS clients treat a user without a password as a token. The server reads whichever field it expects.
-		o.User, o.Token = l.URL.User, l.URL.User
+		o.User = l.URL.User
+		o.Token = l.URL.User
 		return nil
 	}
 	if len(c.Headers) > 0 {

@@ -133,7 +133,7 @@ func (f *frames) Write(p []byte) (int, error) {
 				out = append(out, rest[:n]...)
 			}
 			rest = rest[n:]
-			f.unwritten = f.unwritten - n
+			f.unwritten -= n
 			continue
 		}
 		f.header = append(f.header, rest[0])

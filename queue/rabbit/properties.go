@@ -115,7 +115,7 @@ func (p *properties) encode() []byte {
 	flags := uint16(0)
 	for i, value := range p {
 		if value != nil {
-			size = size + propertyLayout(i).prefix + len(value)
+			size += propertyLayout(i).prefix + len(value)
 			flags = flags | 0x8000>>i
 		}
 	}

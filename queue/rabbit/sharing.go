@@ -18,7 +18,8 @@ type sharing struct {
 
 // NoteSoleConsumer gives the reader a note that all readers of its source share. Call it before Next.
 func (r *reader) NoteSoleConsumer(load func(context.Context) (bool, error), save func(context.Context, bool) error) {
-	r.sharing.load, r.sharing.save = load, save
+	r.sharing.load = load
+	r.sharing.save = save
 }
 
 // allowed reports whether the reader may read beside the queue's other consumers.

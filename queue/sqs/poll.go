@@ -83,7 +83,7 @@ func (r *reader) poll(id *string, wait time.Duration) {
 	for i := range received {
 		m, size := decode(&received[i])
 		r.unsettled = append(r.unsettled, &message{m, size, received[i].ReceiptHandle, time.Now()})
-		total = total + size
+		total += size
 	}
 	if err != nil && !errors.Is(err, errInvalid) {
 		r.polls.lost = append(r.polls.lost, id)

@@ -149,7 +149,7 @@ func (r *reader) take(n int) (batch []inbox.QueueMessage, err error) {
 	for size := 0; len(batch) < min(n, len(r.unsettled)) && size < queue.BatchBytes; {
 		next := r.unsettled[len(batch)]
 		batch = append(batch, next.QueueMessage)
-		size = size + next.size
+		size += next.size
 	}
 	r.handed = len(batch)
 	return batch, nil

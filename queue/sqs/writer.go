@@ -89,7 +89,7 @@ func (w *writer) takeBatch() (batch []*write) {
 			return false
 		}
 		batch = append(batch, next)
-		size = size + next.size
+		size += next.size
 		return true
 	})
 	return batch

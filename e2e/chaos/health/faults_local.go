@@ -67,7 +67,8 @@ func renamedField(name string, n int) fault {
 		s.sender.change(func(b *behavior) {
 			b.alter = func(e *event) {
 				if e.Number%n == 0 {
-					e.Amount, e.Total = 0, e.Amount
+					e.Total = e.Amount
+					e.Amount = 0
 				}
 			}
 		})

@@ -229,7 +229,8 @@ func (h *handler) process(ctx context.Context, c claim) {
 		h.in.wait(ctx, 5) // the delivery is due again at once
 		result["result"] = "release"
 	default:
-		result["result"], result["response_status"] = "retry", reaction
+		result["result"] = "retry"
+		result["response_status"] = reaction
 	}
 	// A worker learns whether its result counts. Until it does, the message is still owed.
 	if !h.report(ctx, "results", result) {

@@ -49,7 +49,8 @@ func (o *options) plans() ([]plan, error) {
 		found := false
 		for _, p := range plans {
 			if ok, _ := path.Match(pattern, p.name); ok { // a malformed pattern matches nothing
-				selected[p.name], found = true, true
+				selected[p.name] = true
+				found = true
 			}
 		}
 		if !found {

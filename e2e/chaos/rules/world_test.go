@@ -138,7 +138,7 @@ func (w *world) finish(d *delivery) {
 		delay := w.handler.Backoff.Delay(d.failures).Seconds() * (1 + w.random.Float64()/10)
 		d.status = inbox.Failed
 		d.due = w.now + int(delay)
-		d.failures = d.failures + 1
+		d.failures++
 	}
 	w.counted.Recent += letter
 	w.counted.Unanswered = d.result == judge.Unavailable || d.result == judge.Hung

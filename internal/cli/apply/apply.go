@@ -63,7 +63,9 @@ func (cmd *Command) Run(ctx context.Context, c *cli.IO) error {
 			"other piped files: give --owner NAME")
 		return cli.ExitError(cli.ExitUsage)
 	}
-	file.request.DryRun, file.request.Prune, file.request.Reason = &cmd.DryRun, &cmd.Prune, cmd.Reason
+	file.request.DryRun = &cmd.DryRun
+	file.request.Prune = &cmd.Prune
+	file.request.Reason = cmd.Reason
 	if err := cmd.confirmDiscards(ctx, c, api, *file); err != nil {
 		return err
 	}

@@ -79,7 +79,8 @@ func (cmd *Command) Run(ctx context.Context, c *cli.IO) error {
 	} else {
 		output = newLineOutput(c, cmd.JSON, summary)
 	}
-	poller.output, sender.output = output, output
+	poller.output = output
+	sender.output = output
 
 	running, stop := context.WithCancel(ctx)
 	defer stop()

@@ -170,7 +170,9 @@ func (p *poller) prepareRetry(err error) bool {
 		// After a restart, inboxd dev has a new token, and possibly another port.
 		dev, running := profile.ReadDev(login.DevDir)
 		if running && (dev.Token != p.flags.Token || dev.URL != p.flags.API) {
-			p.flags.API, p.flags.Token, p.registered = dev.URL, dev.Token, false
+			p.flags.API = dev.URL
+			p.flags.Token = dev.Token
+			p.registered = false
 			api, err := p.flags.Connect()
 			if err == nil {
 				p.api.Store(api)
@@ -231,7 +233,8 @@ func readWatched[T any](
 	}()
 	response, err := call(ctx) //nolint:bodyclose // client.Read closes it
 	if err == nil {
-		body.ReadCloser, response.Body = response.Body, body
+		body.ReadCloser = response.Body
+		response.Body = body
 	}
 	answer, err := client.Read[T](response, err)
 	if err != nil && errors.Is(context.Cause(ctx), errSilent) {

@@ -154,7 +154,8 @@ func (s *sender) send(ctx context.Context, d *delivery) (*attempt, error) {
 	if s.provider != nil {
 		signed, err := s.provider.request(ctx, s.url, e.ID, d.attempts+d.replay)
 		if err != nil {
-			a.err, a.retry = err, !isFinal(err)
+			a.err = err
+			a.retry = !isFinal(err)
 			return a, nil
 		}
 		target, err := url.Parse(signed.URL)

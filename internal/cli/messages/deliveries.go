@@ -222,7 +222,8 @@ func retryEach(
 		if err != nil {
 			return nil, err
 		}
-		deliveries[i], retried = now, append(retried, d)
+		deliveries[i] = now
+		retried = append(retried, d)
 	}
 	return retried, nil
 }

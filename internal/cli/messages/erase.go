@@ -180,7 +180,9 @@ func writeErasureReport(w io.Writer, r client.ErasureReport, verb string) {
 			continue
 		}
 		group := m.Source + "\t" + cli.Untrusted(m.MessageType).String()
-		groups[group], erased, discarded = append(groups[group], m.ID), erased+1, discarded+m.Unfinished
+		groups[group] = append(groups[group], m.ID)
+		erased = erased + 1
+		discarded = discarded + m.Unfinished
 	}
 	if erased > 0 {
 		fmt.Fprintln(w, "SOURCE\tTYPE\tMESSAGES\tNUMBERS")

@@ -10,7 +10,8 @@ func atHandler(m client.Message, handler *string) client.Message {
 	}
 	for _, d := range *m.Deliveries { // a handler precedes a deleted one of the same name
 		if d.Handler == *handler {
-			m.Status, m.Discarded = client.Status(d.Status), d.Status == client.DeliveryStatusDISCARDED
+			m.Status = client.Status(d.Status)
+			m.Discarded = d.Status == client.DeliveryStatusDISCARDED
 			break
 		}
 	}

@@ -80,8 +80,8 @@ func addSearched(all, page *client.Searched) *client.Searched {
 	if all == nil || page == nil {
 		return cmp.Or(all, page)
 	}
-	all.Messages = all.Messages + page.Messages
-	all.Failed = all.Failed + page.Failed
+	all.Messages += page.Messages
+	all.Failed += page.Failed
 	all.Failure = cmp.Or(all.Failure, page.Failure)
 	if page.Unsearched != nil {
 		all.Unsearched = new(*cmp.Or(all.Unsearched, new(0)) + *page.Unsearched)

@@ -92,7 +92,8 @@ func (cmd *parkedAction) act(
 ) error {
 	if cmd.ID == "" {
 		job := client.NewJob{Action: action, Filter: jobFilter(cmd), Reason: cmd.Reason, Note: cmd.Note}
-		job.Filter.Failed, job.Filter.Waiting = cmd.also.Failed, cmd.also.Waiting
+		job.Filter.Failed = cmd.also.Failed
+		job.Filter.Waiting = cmd.also.Waiting
 		return runJob(ctx, c, &cmd.RemoteFlags, cmd.jobFlags, wait, job)
 	}
 	api, err := cmd.Connect()

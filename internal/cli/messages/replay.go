@@ -65,7 +65,8 @@ func (cmd *ReplayCommand) Run(ctx context.Context, c *cli.IO) error {
 		job := client.NewJob{Action: "replay", Filter: jobFilter(cmd), Reason: cmd.Reason, Note: cmd.Note}
 		job.Filter.Status = cmd.Status
 		if cmd.Missed {
-			job.Filter.Missed, cmd.All = &cmd.Missed, false // --missed is a filter itself
+			job.Filter.Missed = &cmd.Missed
+			cmd.All = false // --missed is a filter itself
 		}
 		if cmd.OutOfOrder {
 			job.Filter.OutOfOrder = &cmd.OutOfOrder

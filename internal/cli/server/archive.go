@@ -129,7 +129,7 @@ func (cmd *archiveSelection) restore(ctx context.Context, out io.Writer, db *pos
 			}
 			chosen = append(chosen, id)
 			batch = append(batch, m)
-			size = size + len(m.Body)
+			size += len(m.Body)
 			if len(batch) == restoreBatch || size >= restoreBytes {
 				return put()
 			}

@@ -60,31 +60,35 @@ func (s *start) run(ctx context.Context) error {
 
 // prepare repeats the steps while the key file is missing, or while the database is down and the spool makes up for it.
 func (s *start) prepare(ctx context.Context) error {
-	url, mayWait := s.cmd.DatabaseURL, s.cmd.Spool != ""
-	if mayWait && !isWritable(ctx, url) && !s.awaitDatabase(ctx) {
-		return nil
+	mayWait := s.cmd.Spool != ""
+	mustWait := func() bool { return mayWait && !isWritable(ctx, s.cmd.DatabaseURL) }
+	if mustWait() {
+		if !s.awaitDatabase(ctx) {
+			return nil
+		}
 	}
+
 	for {
 		err := s.runSteps(ctx)
-		switch {
-		case ctx.Err() != nil:
+		if ctx.Err() != nil {
 			return err
-		case err == nil:
+		}
+		if err == nil {
 			s.openGate()
 			return nil
+		}
+
+		var tryAgain bool
+		switch {
 		case errors.Is(err, inbox.ErrNoSealingKey):
-			// Only an operator can end this wait. The API tells them how, and sources without the key keep working.
-			if s.gate.Closed() {
-				s.log.Warn().Msg("--apply waits for the key file")
-			}
-			s.openGate()
-			mayWait = true
-			if !awaitWritable(ctx, url) {
-				return nil
-			}
-		case !mayWait || isWritable(ctx, url):
+			mayWait = true // the instance runs from now on, so an outage must not end it
+			tryAgain = s.awaitKeyFile(ctx)
+		case mustWait():
+			tryAgain = s.awaitDatabase(ctx)
+		default:
 			return err
-		case !s.awaitDatabase(ctx):
+		}
+		if !tryAgain {
 			return nil
 		}
 	}
@@ -144,6 +148,17 @@ func (s *start) awaitDatabase(ctx context.Context) bool {
 		s.log.Warn().Msg("the database can't be used, so --migrate and --apply wait while requests go to the spool")
 	}
 	s.serve()
+	return awaitWritable(ctx, s.cmd.DatabaseURL)
+}
+
+// awaitKeyFile runs the instance, and waits until the steps are worth another try. It returns false if ctx is done.
+//
+// Only an operator can supply the file. The API tells them how, and sources without the key keep working.
+func (s *start) awaitKeyFile(ctx context.Context) bool {
+	if s.gate.Closed() {
+		s.log.Warn().Msg("--apply waits for the key file")
+	}
+	s.openGate()
 	return awaitWritable(ctx, s.cmd.DatabaseURL)
 }
 

@@ -269,7 +269,8 @@ func (s *setup) addAlerts(ctx context.Context) error {
 // createAlerts gets the API's defaults and checks from an instance that never runs.
 func (s *setup) createAlerts(ctx context.Context) error {
 	cfg := gateway.Config{DatabaseURL: s.server.DatabaseURL, Settings: s.server.Settings, Log: zerolog.Nop()}
-	cfg.Settings.Roles, cfg.Settings.AdminListen = []string{"admin"}, "127.0.0.1:0"
+	cfg.Settings.Roles = []string{"admin"}
+	cfg.Settings.AdminListen = "127.0.0.1:0"
 	g, err := gateway.New(ctx, cfg)
 	if err != nil {
 		return err

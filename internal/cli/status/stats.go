@@ -91,7 +91,7 @@ func backlogCounts(b client.Backlog) []client.Count {
 // BacklogSum adds up the counts of all statuses.
 func BacklogSum(b client.Backlog) (sum client.Count) {
 	for _, c := range backlogCounts(b) {
-		sum.Count = sum.Count + c.Count
+		sum.Count += c.Count
 		sum.AtLeast = cmp.Or(sum.AtLeast, c.AtLeast)
 		sum.Estimated = cmp.Or(sum.Estimated, c.Estimated)
 	}

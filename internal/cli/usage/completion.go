@@ -148,14 +148,16 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 		switch {
 		case pending != nil && word == "=": // bash passes = as a separate word
 		case pending != nil:
-			given[pending.Name], pending = word, nil
+			given[pending.Name] = word
+			pending = nil
 		case flags && word == "--":
 			flags = false
 		case flags && strings.HasPrefix(word, "-"):
 			name, value, valued := strings.Cut(word, "=")
 			pending = cli.FindFlag(node, name)
 			if pending != nil && (valued || pending.IsBool()) {
-				given[pending.Name], pending = value, nil
+				given[pending.Name] = value
+				pending = nil
 			}
 		default:
 			switch child := cli.FindChild(node, word); {

@@ -308,7 +308,8 @@ func commandGroups(node *kong.Node) (groups []commandGroup) {
 			i = len(groups)
 			groups = append(groups, commandGroup{title: title})
 		}
-		groups[i].nodes, groups[i].rows = append(groups[i].nodes, child), append(groups[i].rows, row)
+		groups[i].nodes = append(groups[i].nodes, child)
+		groups[i].rows = append(groups[i].rows, row)
 	}
 	for _, child := range visible(node) {
 		if node.Parent == nil {

@@ -33,7 +33,8 @@ var (
 func prepareDiscord(w *Webhook) error {
 	if match := discordPath.FindStringSubmatch(w.URL.Path); match != nil {
 		// Discord shows URLs without a version. They select an old one, in which retry_after isn't in seconds.
-		w.URL.Path, w.URL.RawPath = "/api/v10"+match[1], ""
+		w.URL.Path = "/api/v10" + match[1]
+		w.URL.RawPath = ""
 	} else if w.owns(w.URL.Hostname()) {
 		return errors.New("must be a webhook URL of the form https://discord.com/api/webhooks/ID/TOKEN")
 	}

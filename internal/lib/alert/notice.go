@@ -121,7 +121,7 @@ func (n *Notice) incidentKind() kind {
 	case n.Source != "":
 		k.title += "source NAME"
 	default:
-		k.title = k.title + "the installation"
+		k.title += "the installation"
 		k.page = "/incidents"
 	}
 	return k

@@ -164,7 +164,8 @@ func (w *Webhook) trigger(d *Delivery, n *Notice, key string) object {
 		"routing_key": w.routingKey, "event_action": "trigger", "dedup_key": key, "payload": payload, "client": "inboxd",
 	}
 	if link := d.link(n); link != "" {
-		event["client_url"], event["links"] = link, []object{{"href": link, "text": linkText}}
+		event["client_url"] = link
+		event["links"] = []object{{"href": link, "text": linkText}}
 	}
 	return event
 }

@@ -142,7 +142,7 @@ func (s *Share) resize(size int) {
 		return
 	}
 	s.size = size
-	b.free = b.free - added
+	b.free -= added
 	for _, owner := range s.owners {
 		b.used[owner] += added
 		if b.used[owner] == 0 {

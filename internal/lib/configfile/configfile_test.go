@@ -136,7 +136,8 @@ func TestReadLimitsWhatAliasesExpandTo(t *testing.T) {
 		"mistake": "x-a: &a [" + strings.Repeat("~,", 400) + "]\nitems: [" + aliases + "]",
 	} {
 		_, err := configfile.Read("-", strings.NewReader(text))
-		if err == nil || len(err.Error()) > 20_000 || (name != "mistake" && !strings.Contains(err.Error(), "aliases expand")) {
+		if err == nil || len(err.Error()) > 20_000 ||
+			(name != "mistake" && !strings.Contains(err.Error(), "aliases expand")) {
 			t.Errorf("%s: Read = %.200v, want a short error about aliases", name, err)
 		}
 	}

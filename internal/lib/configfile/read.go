@@ -275,8 +275,8 @@ func (r *reader) tooLarge(line, depth, size int) bool {
 	if r.values > maxValues {
 		return true
 	}
-	r.values = r.values + 1
-	r.added = r.added + size
+	r.values++
+	r.added += size
 	switch {
 	case r.added > maxAdded:
 		r.fail(line, "aliases expand to more than %d MiB", maxAdded>>20)
@@ -328,12 +328,14 @@ func (r *reader) members(mapping *yaml.Node, depth int) (own []member) {
 				merged = append(merged, r.members(source, depth+1)...)
 			}
 		default:
-			lines[key.Value], own = key.Line, append(own, member{key, value})
+			lines[key.Value] = key.Line
+			own = append(own, member{key, value})
 		}
 	}
 	for _, m := range merged {
 		if _, ok := lines[m.key.Value]; !ok {
-			lines[m.key.Value], own = m.key.Line, append(own, m)
+			lines[m.key.Value] = m.key.Line
+			own = append(own, m)
 		}
 	}
 	return own

@@ -60,7 +60,7 @@ func nextNode(decoder *json.Decoder) (*yaml.Node, error) {
 				return nil, err
 			}
 			n.Content = append(n.Content, child)
-			width = width + len(child.Value) + 2
+			width += len(child.Value) + 2
 		}
 		if token == '[' {
 			n.Kind = yaml.SequenceNode

@@ -113,7 +113,7 @@ func unescape(text string) string {
 		} else if c == '%' && i+2 < len(text) && isHex(text[i+1]) && isHex(text[i+2]) {
 			escaped, _ := strconv.ParseUint(text[i+1:i+3], 16, 8) // two hex digits always fit
 			c = byte(escaped)
-			i = i + 2
+			i += 2
 		}
 		plain = append(plain, c)
 	}

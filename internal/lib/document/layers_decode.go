@@ -148,7 +148,7 @@ func appendBase64(to, text []byte) []byte {
 	for _, c := range text {
 		if value := base64Values[c]; value != 0 {
 			bits = bits<<6 | uint(value-1)
-			count = count + 6
+			count += 6
 			if count >= 8 {
 				count -= 8
 				to = append(to, byte(bits>>count))

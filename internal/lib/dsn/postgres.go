@@ -148,7 +148,8 @@ func (s *security) apply(settings map[string]string) error {
 	}
 	for key, file := range map[string]string{"sslrootcert": s.ca, "sslcert": s.cert, "sslkey": s.key} {
 		if file != "" {
-			settings[key], s.implied = file, max(s.implied, require)
+			settings[key] = file
+			s.implied = max(s.implied, require)
 		}
 	}
 	if mode := sslModes[s.level()]; mode != "" {

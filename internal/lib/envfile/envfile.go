@@ -53,7 +53,7 @@ func Parse(text string) (f File, _ error) {
 		e.value += escape.ReplaceAllString(rest, "$1")
 		f = append(f, e)
 		text = text[len(e.text):]
-		number = number + strings.Count(e.text, "\n")
+		number += strings.Count(e.text, "\n")
 	}
 	return f, nil
 }
@@ -87,7 +87,8 @@ func (f File) With(values map[string]string) (text string, changed []string) {
 	lines := make([]string, len(f))
 	last := make(map[string]int)
 	for i, e := range f {
-		lines[i], last[e.name] = e.text, i
+		lines[i] = e.text
+		last[e.name] = i
 	}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		value := values[name]

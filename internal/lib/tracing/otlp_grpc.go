@@ -39,7 +39,8 @@ func (grpcProtocol) encode(e *environment, spans *otlp.TracesData, header http.H
 	body := []byte{0}
 	if e.gzip {
 		header.Set("Grpc-Encoding", "gzip")
-		body[0], message = 1, compress(message)
+		body[0] = 1
+		message = compress(message)
 	}
 	body = append(binary.BigEndian.AppendUint32(body, uint32(len(message))), message...)
 	return e.endpoint.Scheme + "://" + e.endpoint.Host + grpcMethod, body, err

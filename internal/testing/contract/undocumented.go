@@ -59,7 +59,7 @@ func undocumented(at string, schema *openapi3.Schema, extensions map[string]any)
 			if items == nil {
 				return append(list, at+": has no items to check")
 			}
-			at = at + "[]"
+			at += "[]"
 			schema = unwrapSchema(items.Value)
 			continue
 		case "min":

@@ -211,7 +211,7 @@ func (f *Fake) Requests() (n int) {
 func (f *Fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var before func(*http.Request)
 	f.locked(func() {
-		f.requests = f.requests + 1
+		f.requests++
 		before = f.onRequest
 	})
 	if before != nil {

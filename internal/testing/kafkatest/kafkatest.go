@@ -132,7 +132,9 @@ func (b *Broker) java(script string, args ...string) *exec.Cmd {
 		"-XX:-UsePerfData", "-Djava.io.tmpdir=" + b.dir,
 		"-Djava.net.preferIPv4Stack=true", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
 	}, args...)...)
-	cmd.Dir, cmd.ExtraFiles, cmd.SysProcAttr = b.dir, []*os.File{b.inUse}, &syscall.SysProcAttr{Setsid: true}
+	cmd.Dir = b.dir
+	cmd.ExtraFiles = []*os.File{b.inUse}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	return cmd
 }
 

@@ -114,7 +114,8 @@ func (h *History) evidence(handler Handler, debts []debt, s Span, part time.Dura
 	if h.Blame != BlameSubject { // the retries themselves may be stuck
 		return s.From
 	}
-	first, free := Never, map[string]Time{} // by lane: when its previous message was accepted
+	first := Never
+	free := map[string]Time{} // by lane: when its previous message was accepted
 	see := func(at Time) {
 		if at >= s.From+part && at <= min(s.To, h.Now) {
 			first = min(first, at)
@@ -238,7 +239,8 @@ func stalls(handler Handler, debts []debt) (allowed, clear []Span) {
 			if d.From >= end || d.To <= begin || seen[d.lane] {
 				continue
 			}
-			seen[d.lane], lanes = true, append(lanes, max(begin, d.From))
+			seen[d.lane] = true
+			lanes = append(lanes, max(begin, d.From))
 			if d.first(Rejected, Refused) > begin {
 				fresh = append(fresh, max(begin, d.From))
 			}
