@@ -123,7 +123,9 @@ variants:
     ordering_key: "{json:data.id}"
     object: {types: ["balancePlatform.transfer.*"], from: "{json:data.id}"}
     decisions:
-      about: Adyen expects a decision in the answer to a relayed authorisation or authentication, and inboxd's has none.
+      about: >-
+        Adyen expects your app's decision in the response to a relayed authorisation or authentication. inboxd responds
+        before your app sees the event.
       types: ["*.relayed"]
     event_time: {from: "{json:timestamp}", unit: date}
     sample:

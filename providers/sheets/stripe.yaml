@@ -178,7 +178,9 @@ lookup_keys:
   # An invoice names its subscription here since API version 2025-03-31.
   - "{json:data.object.parent.subscription_details.subscription}"
 decisions:
-  about: Stripe Issuing expects a decision in the answer to issuing_authorization.request, and inboxd's has none.
+  about: >-
+    Stripe Issuing expects your app's decision in the response to issuing_authorization.request. inboxd responds before
+    your app sees the event.
   types: [issuing_authorization.request]
 # Events of API v2 write a date.
 event_time: {from: "{json:created}", unit: [s, date]}
