@@ -50,7 +50,7 @@ func TestHandlerHealth(t *testing.T) {
 	}{
 		{name: "never used", want: "idle"},
 		{name: "used lately", want: "healthy", activity: results("+", 60, 9999)},
-		{name: "dead, and nothing is owed", want: "idle", activity: results("---", 9999, 3600)},
+		{name: "dead, and nothing is due", want: "idle", activity: results("---", 9999, 3600)},
 		{
 			name: "an hour after a retry", want: "failing handler_failing",
 			backlog: failed, activity: results("++--", 9999, 3600),

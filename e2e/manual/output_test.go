@@ -20,7 +20,7 @@ var (
 	varying  = regexp.MustCompile(`(…)|(` + timePattern + `)|(` + durationPattern + `)|(` + idPattern + `)`)
 	idPrefix = regexp.MustCompile(`^[a-z]+_`)
 	// Whether setup and migrate up print this line depends only on the machine's speed.
-	slowMigration = regexp.MustCompile(`(?m)^the migration takes long\b.*\n`)
+	slowMigration = regexp.MustCompile(`(?m)^the migration is taking a long time\b.*\n`)
 )
 
 // sameOutput reports whether a command has printed what a page shows, apart from ids, times, white space and the
@@ -80,7 +80,7 @@ func TestSameOutput(t *testing.T) {
 		{"no time", shown, strings.Replace(shown, "2026-12-28 09:30:00", "never", 1), false},
 		{"one more line", shown, shown + "3\n", false},
 		{"a missing line", shown, "ID RECEIVED STATUS\n", false},
-		{"a slow migration", shown, "the migration takes long: it runs in the session 2657\n" + shown, true},
+		{"a slow migration", shown, "the migration is taking a long time: it runs in the session 2657\n" + shown, true},
 		{"a blocked migration", shown, "the migration waits for a transaction, in the session 2657\n" + shown, false},
 		{"a long word", "signature_mismatch\n", "signature_missing\n", false},
 		{"lines left out", "a\n…\nd\n", "a\nb\nc\nd\n", true},

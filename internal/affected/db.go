@@ -10,8 +10,8 @@ import (
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
-// mostCounted limits each count, so that a large backlog doesn't delay a change.
-const mostCounted = 10_000
+// maxCounted limits each count, so that a large backlog doesn't delay a change.
+const maxCounted = 10_000
 
 // backlog is the unfinished deliveries of a handler.
 type backlog struct {
@@ -37,7 +37,7 @@ func count(n int64, one, many string) string {
 	switch {
 	case n == 1:
 		return "1 " + one
-	case n >= mostCounted:
+	case n >= maxCounted:
 		return fmt.Sprintf("at least %d %s", n, many)
 	}
 	return fmt.Sprintf("%d %s", n, many)
@@ -89,14 +89,14 @@ func backlogsOfHandler(ctx context.Context, conn pg.Conn, handler int64) ([]back
 }
 
 func readBacklogs(ctx context.Context, conn pg.Conn, statement string, args pgx.StrictNamedArgs) ([]backlog, error) {
-	args["most"] = mostCounted
+	args["most"] = maxCounted
 	rows, _ := conn.Query(ctx, statement, pg.Planned, args)
 	backlogs, err := pgx.CollectRows(rows, pgx.RowToStructByPos[backlog])
 	return backlogs, pg.MapError(err)
 }
 
 func countExpired(ctx context.Context, conn pg.Conn, source int64, days int) (n int64, err error) {
-	args := pgx.StrictNamedArgs{"source": source, "days": days, "most": mostCounted}
+	args := pgx.StrictNamedArgs{"source": source, "days": days, "most": maxCounted}
 	err = conn.QueryRow(ctx, expired, pg.Planned, args).Scan(&n)
 	return n, pg.MapError(err)
 }

@@ -114,7 +114,7 @@ func (r *receivedTypes) isFrom(messageType string, sources []int64) bool {
 }
 
 // No index has the type, so the numbers of messages that are read have limits: for all sources together, and for each.
-const typeSampleInAll, leastTypeSample, mostTypeSample = 10_000, 10, 2000
+const typeSampleInAll, minTypeSample, maxTypeSample = 10_000, 10, 2000
 
 // readRecentTypes hides its limit from the planner, which would otherwise sort a whole partition without statistics.
 const readRecentTypes = `
@@ -134,7 +134,7 @@ func recentTypes(ctx context.Context, conn pg.Conn, sources []int64) (map[string
 		types  []string
 	)
 	sourcesOf := make(map[string][]int64)
-	each := min(max(typeSampleInAll/len(sources), leastTypeSample), mostTypeSample)
+	each := min(max(typeSampleInAll/len(sources), minTypeSample), maxTypeSample)
 	rows, _ := conn.Query(ctx, readRecentTypes, pg.Planned, pgx.StrictNamedArgs{"sources": sources, "each": each})
 	_, err := pgx.ForEachRow(rows, []any{&source, &types}, func() error {
 		for _, messageType := range types {

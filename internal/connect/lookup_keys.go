@@ -7,15 +7,15 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// mostLookupKeys is the API's limit for a source.
-const mostLookupKeys = 16
+// maxLookupKeys is the API's limit for a source.
+const maxLookupKeys = 16
 
 // withNewKeys adds the lookup keys that next suggests and v doesn't. It removes none, because the stored messages are
 // indexed again after a change, and only the old keys may fit them.
 func withNewKeys(keys []string, v, next providers.Variant) []string {
 	keys = slices.Clone(keys)
 	for _, key := range next.LookupKeys {
-		if !slices.Contains(v.LookupKeys, key) && !slices.Contains(keys, key) && len(keys) < mostLookupKeys {
+		if !slices.Contains(v.LookupKeys, key) && !slices.Contains(keys, key) && len(keys) < maxLookupKeys {
 			keys = append(keys, key)
 		}
 	}

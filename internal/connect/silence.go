@@ -26,7 +26,7 @@ const (
 	day = 24 * time.Hour
 
 	// The numbers of messages that are read: of all sources together, and of each.
-	historyInAll, leastHistory, mostHistory = 50_000, 100, 5000
+	historyInAll, minHistory, maxHistory = 50_000, 100, 5000
 )
 
 // history describes a source's latest messages.
@@ -60,7 +60,7 @@ func (s *Safeguards) SuggestSilentAfter(ctx context.Context, sources []*inbox.So
 	if len(names) == 0 {
 		return nil, nil
 	}
-	each := min(max(historyInAll/len(names), leastHistory), mostHistory)
+	each := min(max(historyInAll/len(names), minHistory), maxHistory)
 	rows, _ := s.Pool.Query(ctx, readHistories, pg.Planned,
 		pgx.StrictNamedArgs{"sources": slices.Sorted(maps.Keys(names)), "each": each})
 	histories, err := pgx.CollectRows(rows, pgx.RowToStructByPos[history])

@@ -23,7 +23,7 @@ type Mover struct {
 	unfinished atomic.Pointer[inbox.Snapshot] // the snapshot whose move is left to Finish
 }
 
-// Prepare moves the misplaced deliveries of a new snapshot, and returns the snapshot to use. If the move takes long or
+// Prepare moves the misplaced deliveries of a new snapshot, and returns the snapshot to use. If the move is slow or
 // fails, the affected handlers are paused in that snapshot until Finish has succeeded. Calls must not overlap.
 func (m *Mover) Prepare(ctx context.Context, loaded *inbox.Snapshot) *inbox.Snapshot {
 	if loaded.Version != m.version {

@@ -1,7 +1,7 @@
 // Package migrationwait says what a long migration waits for.
 //
 // A migration asks for a lock for 250 ms, and tries again after a second. Meanwhile it is also blocked by the short
-// transactions of running instances. So the package looks often, and names only a transaction that keeps blocking it.
+// transactions of running instances. So the package polls often, and names only a transaction that keeps blocking it.
 package migrationwait
 
 import (
@@ -22,15 +22,15 @@ import (
 )
 
 const (
-	firstLook   = 2 * time.Second // with blocksFor, a migration that ends within 3 s says nothing
-	lookEvery   = 150 * time.Millisecond
-	lookTimeout = 5 * time.Second
-	blocksFor   = time.Second      // from then on a transaction is named
-	namedPause  = 10 * time.Second // after a look that has found only blockers that are named
-	slowStep    = 5 * time.Second  // from then on a transaction of the migration itself is called slow
-	slowWhole   = 30 * time.Second // from then on many short ones are
-	forgetAfter = time.Minute
-	maxFailures = 3
+	firstPoll     = 2 * time.Second // with blocksFor, a migration that ends within 3 s says nothing
+	pollInterval  = 150 * time.Millisecond
+	pollTimeout   = 5 * time.Second
+	blocksFor     = time.Second      // from then on a transaction is named
+	namedPause    = 10 * time.Second // after a poll that has found only blockers that are named
+	slowStep      = 5 * time.Second  // from then on a transaction of the migration itself is called slow
+	slowMigration = 30 * time.Second // from then on many short ones are
+	forgetAfter   = time.Minute
+	maxFailures   = 3
 )
 
 // readSessions returns the session that has the migration lock, and the transactions that block it or a reader of the
@@ -101,7 +101,7 @@ func Task(conn pg.Conn, causes Causes, say func(string)) periodic.Task {
 		}
 		return w.observe(sessions, time.Now()), nil
 	}
-	return periodic.Task{Name: "migration_wait", Delay: firstLook, Timeout: lookTimeout, Step: step}
+	return periodic.Task{Name: "migration_wait", Delay: firstPoll, Timeout: pollTimeout, Step: step}
 }
 
 type transaction struct {
@@ -125,7 +125,7 @@ func newWatcher(causes Causes, say func(string)) *watcher {
 	}
 }
 
-// observe returns the pause before the next look.
+// observe returns the pause before the next poll.
 func (w *watcher) observe(sessions []session, now time.Time) time.Duration {
 	if w.began.IsZero() {
 		w.began = now
@@ -142,20 +142,20 @@ func (w *watcher) observe(sessions []session, now time.Time) time.Duration {
 		case s.Blocks && age >= blocksFor:
 			blockers = append(blockers, s)
 		case !s.Blocks && age >= slowStep:
-			slow = fmt.Sprintf("the migration takes long: it runs in %s, which no other session blocks", s)
+			slow = fmt.Sprintf("the migration is taking a long time: it runs in %s, which no other session blocks", s)
 		}
 	}
 	if len(blockers) > 0 {
 		w.name(blockers)
 		return namedPause
 	}
-	if slow == "" && now.Sub(w.began) >= slowWhole {
-		slow = "the migration takes long, and no session was found that keeps blocking it"
+	if slow == "" && now.Sub(w.began) >= slowMigration {
+		slow = "the migration is taking a long time, and no session was found that keeps blocking it"
 	}
 	if slow != "" {
 		w.saySlow(slow)
 	}
-	return lookEvery
+	return pollInterval
 }
 
 func (w *watcher) saySlow(text string) {
@@ -169,8 +169,8 @@ func (w *watcher) saySlow(text string) {
 func (w *watcher) fail(err error) time.Duration {
 	w.failures++
 	if w.failures >= maxFailures {
-		w.saySlow("the migration takes long, and a second connection can't find out why; look for a backup or a long " +
-			"transaction in pg_stat_activity: " + err.Error())
+		w.saySlow("the migration is taking a long time, and a second connection can't find out why; " +
+			"look for a backup or a long transaction in pg_stat_activity: " + err.Error())
 	}
 	return time.Second
 }

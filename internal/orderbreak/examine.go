@@ -72,7 +72,8 @@ type state int
 
 const (
 	inOrder state = iota
-	awaited       // all the messages that restore the order are on their way, as in a replay of a whole history
+	// All the messages that restore the order are on their way, as in a replay of a whole history.
+	repairPending
 	broken
 )
 
@@ -92,14 +93,14 @@ func examineAll(ctx context.Context, conn pg.Conn, keys OwnKeys) (unfinished boo
 		if err != nil {
 			return false, fmt.Errorf("examine breaks of order: %w", pg.MapError(err))
 		}
-		if len(page) < examinePage || !slices.ContainsFunc(page, (*suspect).hasNews) {
+		if len(page) < examinePage || !slices.ContainsFunc(page, (*suspect).changed) {
 			return false, nil
 		}
 	}
 	return true, nil
 }
 
-func (s *suspect) hasNews() bool {
+func (s *suspect) changed() bool {
 	return s.IsNew || s.state == inOrder || (s.state == broken && !s.IsReported)
 }
 
@@ -143,7 +144,7 @@ func (s *suspect) judge() {
 		s.state = broken
 		s.resend = s.safeToResend(resend)
 	default:
-		s.state = awaited
+		s.state = repairPending
 		s.resend = nil
 	}
 }
@@ -165,7 +166,7 @@ func (s *suspect) store(batch *pgx.Batch) {
 	switch s.state {
 	case inOrder:
 		batch.Queue(dropSuspect, args)
-	case awaited:
+	case repairPending:
 		batch.Queue(keepSuspect, args)
 	case broken:
 		args["resend"] = s.resend

@@ -31,9 +31,9 @@ ORDER BY b.broken_at DESC, b.id DESC`
 SELECT ` + suspectColumns + ` FROM order_break WHERE handler_id = @handler AND ` + inSources + `
 ORDER BY broken_at DESC NULLS LAST, examined_at NULLS FIRST, id DESC LIMIT @most`
 
-	mostCounted  = 1000   // of one handler
-	mostExamined = 10_000 // for one repair
-	mostResent   = 500    // the limit of the filter by numbers
+	maxCounted  = 1000   // of one handler
+	maxExamined = 10_000 // for one repair
+	maxResent   = 500    // the limit of the filter by numbers
 )
 
 // Measure returns the known breaks of order, by handler.
@@ -45,7 +45,7 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 		resend        []int64
 	)
 	all := make(map[int64]tally.OrderBreaks)
-	rows, _ := conn.Query(ctx, readBreaks, pg.Planned, pg.WithReach(within, pgx.StrictNamedArgs{"most": mostCounted}))
+	rows, _ := conn.Query(ctx, readBreaks, pg.Planned, pg.WithReach(within, pgx.StrictNamedArgs{"most": maxCounted}))
 	_, err := pgx.ForEachRow(rows, []any{&handler, &late, &at, &replayed, &resend}, func() error {
 		b, known := all[handler]
 		if !known {
@@ -61,7 +61,7 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 		b.Count++
 		var fits bool
 		b.Resend, fits = withResent(b.Resend, resend)
-		b.AtLeast = b.Count == mostCounted
+		b.AtLeast = b.Count == maxCounted
 		b.More = b.More || !fits || b.AtLeast
 		all[handler] = b
 		return nil
@@ -77,7 +77,7 @@ func ToResend(
 	if _, err := sweep(ctx, conn); err != nil {
 		return nil, err
 	}
-	args := pg.WithReach(within, pgx.StrictNamedArgs{"handler": handler, "most": mostExamined})
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"handler": handler, "most": maxExamined})
 	delete(args, "handlers")
 	suspects, err := readSuspects(ctx, conn, readOfHandler, args)
 	isFull := false
@@ -105,7 +105,7 @@ func ToResend(
 func withResent(list, resend []int64) (_ []int64, fits bool) {
 	both := slices.Compact(slices.Sorted(slices.Values(slices.Concat(list, resend))))
 	both = slices.DeleteFunc(both, func(message int64) bool { return message == unlisted })
-	if len(both) <= mostResent {
+	if len(both) <= maxResent {
 		return both, true
 	}
 	return list, false

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// mostBytes is the size of the bodies in flight from which added slots are taken back. With a higher number, each
+	// maxBytes is the size of the bodies in flight from which added slots are taken back. With a higher number, each
 	// handler could take more of the instance's memory. With a lower one, large bodies would get fewer added slots.
-	mostBytes = 64 << 20
+	maxBytes = 64 << 20
 
 	// waitAfterTrouble is the time from the end of failures to the next baseline. With a shorter time, an app that is
 	// still starting would be measured, and would get more requests. With a longer one, its backlog would wait longer.
@@ -95,8 +95,8 @@ func (r *Rise) restart(measureFrom time.Time) {
 	r.ramp = rampUp{baseline: r.ramp.baseline, current: round{since: instant.Latest(r.ramp.current.since, measureFrom)}}
 }
 
-// mostSlots returns the max_concurrency, or the ceiling during a setback.
-func (r *Rise) mostSlots(h *inbox.Handler, now time.Time) int {
+// maxSlots returns the max_concurrency, or the ceiling during a setback.
+func (r *Rise) maxSlots(h *inbox.Handler, now time.Time) int {
 	if now.Before(r.ceiling.until) {
 		return min(h.MaxConcurrency, r.ceiling.slots)
 	}
@@ -116,8 +116,8 @@ func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
 		r.fullAt = now
 	}
 	switch {
-	case r.bytes >= mostBytes: // with bodies of 4 MiB, 16 slots remain
-		slotsThatFit := mostBytes / (r.bytes / len(r.inFlight))
+	case r.bytes >= maxBytes: // with bodies of 4 MiB, 16 slots remain
+		slotsThatFit := maxBytes / (r.bytes / len(r.inFlight))
 		r.ramp.slots = min(r.ramp.slots, slotsThatFit)
 		r.ramp.target = 0
 		r.ramp.obstacle = tally.LargeBodies
@@ -150,7 +150,7 @@ func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, 
 	}
 	if r.ramp.current.includes(request) {
 		r.ramp.current.add(result)
-		r.ramp.judge(slotRange{concurrency: h.Concurrency, present: slots, most: r.mostSlots(h, now)}, oldest, now)
+		r.ramp.judge(slotRange{concurrency: h.Concurrency, present: slots, most: r.maxSlots(h, now)}, oldest, now)
 	}
 	return ""
 }
@@ -232,7 +232,7 @@ func (r *Rise) Report(h *inbox.Handler, limit *Limit, now time.Time) tally.Rise 
 	case len(r.inFlight) < proposed && now.Sub(r.fullAt) > unusedAfter:
 		report.Obstacle = tally.SlotsUnused
 	case proposed >= h.MaxConcurrency: // there is no obstacle
-	case r.mostSlots(h, now) < h.MaxConcurrency:
+	case r.maxSlots(h, now) < h.MaxConcurrency:
 		report.Obstacle = obstacles[r.ceiling.why]
 	case len(r.inFlight) > 0 && isOverdue(h, r.inFlight[0], now):
 		report.Obstacle = tally.SlowRequest

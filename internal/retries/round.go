@@ -22,9 +22,9 @@ const (
 	answersPerSlot = 3
 	shortestRound  = time.Second
 
-	// mostAnswers ends a round that hasn't reached the precision. With a higher number, the slots of an app with very
+	// maxAnswers ends a round that hasn't reached the precision. With a higher number, the slots of an app with very
 	// uneven answers would rise later. With a lower one, they would rise or fall by chance more often.
-	mostAnswers = 2000
+	maxAnswers = 2000
 
 	// fewestSamples is how many answers give a first mean, and how many failures give their share. With fewer, chance
 	// would decide. With more, a slowdown is noticed later, and a rare failure makes each round longer.
@@ -74,7 +74,7 @@ func (r *round) complete(slots int, now time.Time) bool {
 	}
 	knowsFailures := r.failed == 0 || r.failed >= fewestSamples
 	knowsMean := r.standardError() <= precision*float64(r.mean())
-	return r.accepted >= mostAnswers || (knowsFailures && knowsMean)
+	return r.accepted >= maxAnswers || (knowsFailures && knowsMean)
 }
 
 // slowerThan compares the means. Before the round is complete, only a difference that can't be chance counts.

@@ -306,7 +306,7 @@ func testOneOfABatchIsLost(t *testing.T, s *service) {
 	claims, _ := r.claim(t, inbox.PlainTasks, 5, time.Time{})
 	r.record(t, []inbox.Claim{claims[0], claims[2]}, inbox.VerdictDone)
 	if state, err := r.State(t.Context(), 10); err != nil || state != (inbox.OutboxState{At: state.At}) {
-		t.Errorf("State = %+v, %v; want nothing owed while the claim holds", state, err)
+		t.Errorf("State = %+v, %v; want nothing due while the claim holds", state, err)
 	}
 	s.run(t, `UPDATE shop.outbox_task SET lease_until = now() - interval '1 ms' WHERE status = 'PROCESSING'`)
 	if state, err := r.State(t.Context(), 10); err != nil || state.Pending.N != 1 || state.OldestDue.IsZero() {

@@ -26,7 +26,7 @@ const (
 	// A fault lasts until the judge has decided about its trouble. The minimum leaves time for false and repeated alarms.
 	minFault, maxFault = 150, 300
 
-	// minHold is the part of minFault that remains after a fault whose injection takes long.
+	// minHold is the part of minFault that remains after a fault whose injection is slow.
 	minHold = 60
 
 	// After the repair, the scenario goes on until all incidents are closed. The minimum leaves time for late alarms.

@@ -66,7 +66,7 @@ func (u upgrade) run(ctx context.Context) (warnings []string, err error) {
 	return sourcekeys.UpgradeWarnings(changed, catalog, sources, handlers), err
 }
 
-// watch runs a step, and says what it waits for. The watcher connects only if the step takes long, and has disconnected
+// watch runs a step, and says what it waits for. The watcher connects only if the step is slow, and has disconnected
 // before the next step.
 func (u upgrade) watch(ctx context.Context, causes migrationwait.Causes, step func() error) error {
 	db, err := postgres.Open(ctx, u.url, 1)
