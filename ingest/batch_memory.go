@@ -44,7 +44,8 @@ type batchRoom struct {
 
 // tryReserve implements providers.Request.Reserve. The first item is free, as a request with one message is.
 func (b *batchRoom) tryReserve(items, copied int) bool {
-	b.items, b.needs = items, int64(items-1)*itemOverhead+int64(copied)
+	b.items = items
+	b.needs = int64(items-1)*itemOverhead + int64(copied)
 	if b.reserved < b.needs && b.needs <= b.free && b.intake.tryReserve(b.needs) {
 		b.reserved = b.needs
 	}

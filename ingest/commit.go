@@ -263,7 +263,9 @@ func (c *committer) flush(ctx context.Context, batch []*submission) {
 // distribute gives each submission its part of the batch's result.
 func distribute(stored []inbox.Stored, batch []*submission) {
 	for _, s := range batch {
-		s.stored, stored = stored[:len(s.messages):len(s.messages)], stored[len(s.messages):]
+		n := len(s.messages)
+		s.stored = stored[:n:n]
+		stored = stored[n:]
 	}
 }
 

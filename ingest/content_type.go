@@ -25,7 +25,8 @@ func itemType(contentType string, decoded bool) string {
 		changed = false
 	}
 	if decoded && isUTF16(params["charset"]) {
-		params["charset"], changed = "utf-8", true
+		params["charset"] = "utf-8"
+		changed = true
 	}
 	if !changed {
 		return contentType

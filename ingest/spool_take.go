@@ -36,7 +36,10 @@ func (s *Server) takeSpooled(ctx context.Context, requests []*spool.Request) err
 			if err := s.quarantineSpooled(ctx, r, in); err != nil {
 				return err
 			}
-		} else if r.Held = whyHeld(r, in, s.cfg.Clock()); r.Held == "" {
+			continue
+		}
+		r.Held = whyHeld(r, in, s.cfg.Clock())
+		if r.Held == "" {
 			all = append(all, taken{spooledSubmission(r, in, s.cfg.Clock()), r, in})
 			all[len(all)-1].route(snapshot)
 		}
@@ -93,7 +96,8 @@ func spooledSubmission(r *spool.Request, in *ingress, now time.Time) *submission
 			m.Body = r.Body
 		}
 		if in.verifier != nil {
-			m.Compared, m.TypeRule = in.verifier.Compared(!r.Whole), spooledTypeRule(m, in.verifier.TypeRule(!r.Whole))
+			m.Compared = in.verifier.Compared(!r.Whole)
+			m.TypeRule = spooledTypeRule(m, in.verifier.TypeRule(!r.Whole))
 		} else {
 			m.TypeRule = cmp.Or(m.TypeRule, messagetype.UnknownRule)
 		}

@@ -12,7 +12,8 @@ import (
 // stored of a test event, so an admin of the source could otherwise use a test to read the real secrets.
 func (in *ingress) withFakeSecrets() (*ingress, error) {
 	standIn, source := *in, *in.source
-	standIn.source, source.AccessKeys = &source, slices.Clone(source.AccessKeys)
+	standIn.source = &source
+	source.AccessKeys = slices.Clone(source.AccessKeys)
 	for i := range source.AccessKeys {
 		source.AccessKeys[i].Secret = inbox.Secret(rand.Text())
 	}

@@ -97,7 +97,8 @@ func (s *pathCounter) add(added *pathCount) {
 			added.clientPaths = new(int)
 		}
 		if s.makeRoom(added) {
-			s.waiting[added.pathReason], s.clients[added.network] = added, added.clientPaths
+			s.waiting[added.pathReason] = added
+			s.clients[added.network] = added.clientPaths
 			*added.clientPaths++
 		}
 		return
@@ -106,7 +107,9 @@ func (s *pathCounter) add(added *pathCount) {
 	if added.last.After(known.last) {
 		sum = *added
 	}
-	sum.network, sum.clientPaths = known.network, known.clientPaths // the path stays charged to its first network
+	// The path stays charged to its first network.
+	sum.network = known.network
+	sum.clientPaths = known.clientPaths
 	sum.requests = known.requests + added.requests
 	sum.webhook = known.webhook || added.webhook
 	sum.first = known.first
