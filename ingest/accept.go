@@ -20,6 +20,7 @@ func (s *Server) Accept(ctx context.Context, source *inbox.Source, messages []in
 	if snapshot.Version == 0 {
 		return nil, inbox.ErrUnavailable
 	}
+
 	submitted := &submission{source: source, messages: messages}
 	for i := range messages {
 		m := &messages[i]
@@ -31,6 +32,7 @@ func (s *Server) Accept(ctx context.Context, source *inbox.Source, messages []in
 		scopeBizKey(source, m)
 		submitted.bytes += len(m.Body)
 	}
+
 	traced := s.traceEvents(source, messages)
 	submitted.route(snapshot)
 	stored, err := s.committer.submit(submitted, nil)
@@ -38,6 +40,7 @@ func (s *Server) Accept(ctx context.Context, source *inbox.Source, messages []in
 	if err != nil {
 		return nil, err
 	}
+
 	traffic := s.traffic.of(source.ID)
 	err = s.keepDifferentBodies(ctx, submitted, traffic, nil, func(i int) (inbox.Quarantined, int, error) {
 		kept, err := describeEvent(&messages[i])
@@ -46,6 +49,7 @@ func (s *Server) Accept(ctx context.Context, source *inbox.Source, messages []in
 	if err != nil {
 		return nil, err
 	}
+
 	s.count(submitted, traffic)
 	return stored, nil
 }

@@ -39,6 +39,7 @@ func newAccess(source *inbox.Source) (access, error) {
 		token := saved.Unquoted(key.Secret.Reveal())
 		a.secrets = append(a.secrets, inbox.Secret(token))
 		passwords, err := providers.Passwords(key.Secret.Reveal())
+
 		switch {
 		case !key.Basic() && !pathToken.MatchString(token):
 			const detail = "must be 16 to 256 characters long, with only letters, digits and . _ ~ -"
@@ -55,6 +56,7 @@ func newAccess(source *inbox.Source) (access, error) {
 			}
 		}
 	}
+
 	return a, nil
 }
 
@@ -115,10 +117,12 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request, in *ingress) bool
 	if wrongPath == "" && len(asked.networks)+len(asked.basic) == 0 {
 		return true
 	}
+
 	if wrongPath == tally.FurtherPath && s.cfg.Snapshots.Current().Version == spool.CopyVersion {
 		s.fail(w, r, nil, "database_unavailable", inbox.ErrUnavailable) // the copy may be older than keep_path
 		return false
 	}
+
 	client := clientAddress(r, s.cfg.TrustedProxies)
 	refuse := func(reason, text string, status int) bool {
 		s.rejected(w, r, in, reason, nil)
@@ -127,15 +131,18 @@ func (s *Server) admit(w http.ResponseWriter, r *http.Request, in *ingress) bool
 		http.Error(w, text, status)
 		return false
 	}
+
 	if wrongPath != "" {
 		// Answer as for an unknown source, so that the answer doesn't reveal which source names exist.
 		s.countPath(r, wrongPath)
 		return refuse(wrongPath, noSuchSource, http.StatusNotFound)
 	}
+
 	reason := asked.refuses(client, r.Header)
 	if reason == "" {
 		return true
 	}
+
 	// Quarantine the request, because it may be genuine: a list of a provider's addresses gets out of date.
 	s.quarantineUnread(w, r, in, client, reason)
 	if reason == wrongAddress {
@@ -173,6 +180,7 @@ func withoutDropped(r *providers.Request, stored string) http.Header {
 	if r.RawQuery == stored {
 		return r.Header
 	}
+
 	h := maps.Clone(r.Header)
 	kept := strings.Split(stored, "&")
 	stripCopies(h, r.RawQuery, func(p inbox.QueryParameter) bool {
@@ -182,6 +190,7 @@ func withoutDropped(r *providers.Request, stored string) http.Header {
 		}
 		return p.Raw != ""
 	})
+
 	return h
 }
 
@@ -227,6 +236,7 @@ func stripIndexed(h http.Header, texts []string) {
 			names = append(names, name)
 		}
 	}
+
 	index := suffixarray.New(joined)
 	stripped := make([]bool, len(names))
 	slices.Sort(texts)

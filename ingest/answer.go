@@ -24,15 +24,18 @@ const maxNumbers = 100
 // that want to know how the request was stored.
 func (s *Server) answer(w http.ResponseWriter, in *ingress, submitted *submission) {
 	duplicate := s.count(submitted, in.traffic) == 0
+
 	ids := make([]string, min(len(submitted.stored), maxNumbers))
 	for i := range ids {
 		ids[i] = inbox.FormatMessage(submitted.stored[i].ID)
 	}
+
 	header := w.Header()
 	header.Set("Inbox-Message", strings.Join(ids, ","))
 	if duplicate {
 		header.Set("Inbox-Duplicate", "true")
 	}
+
 	write(w, in.verifier.Answer())
 }
 
@@ -49,6 +52,7 @@ func (s *Server) count(submitted *submission, traffic *counter) (accepted int) {
 	name := submitted.source.Name
 	s.cfg.Tally.Take(submitted.source.ID)
 	s.cfg.Failures.count(s.cfg.Snapshots.Current(), submitted.messages, submitted.stored)
+
 	for _, row := range submitted.stored {
 		switch {
 		case !row.Duplicate:
@@ -65,6 +69,7 @@ func (s *Server) count(submitted *submission, traffic *counter) (accepted int) {
 			s.metrics.duplicates.WithLabelValues(name, "same").Inc()
 		}
 	}
+
 	s.metrics.accepted.WithLabelValues(name).Add(float64(accepted))
 	traffic.accepted.Add(1)
 	return accepted
@@ -91,6 +96,7 @@ func write(w http.ResponseWriter, answer providers.Answer) {
 	if answer.ContentType != "" {
 		header.Set("Content-Type", answer.ContentType)
 	}
+
 	header.Set("Content-Length", strconv.Itoa(len(answer.Body)))
 	w.WriteHeader(answer.Status)
 	_, _ = w.Write(answer.Body)
@@ -103,9 +109,11 @@ func (s *Server) notStored(w http.ResponseWriter, r *http.Request, a *arrival, e
 		s.fail(w, r, a.in, reasonOf(err), err)
 		return
 	}
+
 	s.rejected(w, r, a.in, refusedRow, nil)
 	s.quarantineRequest(r, a.in, a.request, refusedRow)
 	s.log.Warn().Str("source", name).Err(err).Func(spans.Log(traceparentOf(w))).Msg("the database refused a message")
+
 	const why = "the message can't be stored: its id, type or a key is too long or not valid text"
 	http.Error(w, why, http.StatusUnprocessableEntity)
 }
@@ -140,9 +148,11 @@ func (s *Server) reject(w http.ResponseWriter, r *http.Request, in *ingress, req
 		s.fail(w, r, in, string(reason), err)
 		return
 	}
+
 	s.rejected(w, r, in, string(reason), nil)
 	s.log.Info().Str("source", name).Str("reason", string(reason)).Func(spans.Log(traceparentOf(w))).
 		Msg("request rejected")
+
 	refusal := in.verifier.Refusal(reason)
 	if refusal.Status == http.StatusUnauthorized {
 		in.challenge(w.Header(), request)
@@ -162,6 +172,7 @@ func (s *Server) tooLarge(w http.ResponseWriter, r *http.Request, in *ingress) {
 	s.rejected(w, r, in, "too_large", nil)
 	s.log.Info().Str("source", in.source.Name).Str("reason", "too_large").Int64("content_length", r.ContentLength).
 		Int64("body_limit", in.bodyLimit).Func(spans.Log(traceparentOf(w))).Msg("request rejected")
+
 	w.Header().Set("Connection", "close")
 	http.Error(w, "the body is larger than "+strconv.FormatInt(in.bodyLimit, 10)+" bytes",
 		http.StatusRequestEntityTooLarge)
@@ -204,6 +215,7 @@ const retryAfterSeconds = "5"
 func (s *Server) rejected(w http.ResponseWriter, r *http.Request, in *ingress, reason string, err error) {
 	s.metrics.rejected.WithLabelValues(in.name(), reason).Inc()
 	traceOf(w).refused(reason)
+
 	if test, ok := untraced(w).(*testAnswer); ok {
 		test.refusedFor = reason
 	} else if in != nil {
@@ -211,12 +223,14 @@ func (s *Server) rejected(w http.ResponseWriter, r *http.Request, in *ingress, r
 		if err != nil {
 			event.Detail = err.Error()
 		}
+
 		hasToken := r.Method == http.MethodPost && matchesAny(in.access.tokens, chi.URLParam(r, "token"))
 		kind := tally.KindOf(reason, hasToken || in.resembles(r))
 		if kind == tally.Unstored && errors.Is(err, errNoRoomForLarge) {
 			kind = tally.Unproven
 		}
 		s.cfg.Tally.Add(tally.Key{SourceID: in.source.ID, Kind: kind}, event)
+
 		if kind == tally.Foreign && hasToken {
 			s.cfg.Tally.Add(tally.Key{SourceID: in.source.ID, Kind: tally.Unsigned}, event)
 		}
@@ -231,6 +245,7 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, in *ingress, reaso
 	s.rejected(w, r, in, reason, err)
 	s.log.Warn().Str("source", in.name()).Str("reason", reason).Err(err).Func(spans.Log(traceparentOf(w))).
 		Msg("answered 503")
+
 	w.Header().Set("Retry-After", retryAfterSeconds)
 	http.Error(w, "the message may not have been stored: send it again", http.StatusServiceUnavailable)
 }

@@ -61,19 +61,23 @@ func (s *Server) verify(a *arrival) ([]providers.Item, error) {
 		a.request.Reserve = nil
 		a.reserved = a.reserved + room.reserved
 	}()
+
 	items, err := a.in.verifier.Verify(a.request)
 	if room.reserved == room.needs {
 		return items, err
 	}
+
 	size := a.reserved + room.needs
 	if size > s.intake.limit {
 		return nil, &tooManyItemsError{room.items, size, s.intake.limit}
 	}
+
 	// Wait outside of Verify, which would keep a decoded body in memory and block the decoding of others.
 	if !s.intake.reserveMore(room.needs, size) {
 		return nil, noRoomFor(size)
 	}
 	room.reserved = room.needs
+
 	return a.in.verifier.Verify(a.request)
 }
 
@@ -83,6 +87,7 @@ func (s *Server) reserveForSpool(a *arrival, messages []inbox.Message) error {
 	for i := 1; i < len(messages); i++ {
 		copies += int64(max(0, len(messages[i].Headers)-itemOverhead))
 	}
+
 	size := a.reserved + copies
 	if copies > 0 && (size > s.intake.limit || !s.intake.reserveMore(copies, size)) {
 		return errIntakeFull

@@ -44,6 +44,7 @@ func (s *Server) readBody(w http.ResponseWriter, r *http.Request, limit int64) (
 		from = http.MaxBytesReader(untraced(w), r.Body, limit)
 		size = limit + 1
 	}
+
 	body = make([]byte, 0, min(size, initialBuffer))
 	for len(body) == 0 && err == nil {
 		body, err = readMore(from, body)
@@ -51,9 +52,11 @@ func (s *Server) readBody(w http.ResponseWriter, r *http.Request, limit int64) (
 	if len(body) == 0 {
 		return s.finishRead(nil, err)
 	}
+
 	if !s.intake.reserve(int64(cap(body))) {
 		return nil, errIntakeFull
 	}
+
 	if err == nil {
 		return s.readRest(w, from, size, body)
 	}
@@ -65,6 +68,7 @@ func (s *Server) readRest(w http.ResponseWriter, from io.Reader, size int64, bod
 	up := s.intake.startUpload(int64(cap(body)), func() {
 		_ = http.NewResponseController(w).SetReadDeadline(time.Unix(1, 0))
 	})
+
 	var err error
 	for err == nil {
 		if have := int64(len(body)); have == int64(cap(body)) && have < size {
@@ -75,10 +79,12 @@ func (s *Server) readRest(w http.ResponseWriter, from io.Reader, size int64, bod
 			}
 			body = append(s.intake.allocate(newCap), body...)
 		}
+
 		had := len(body)
 		body, err = readMore(from, body)
 		up.progress(len(body) - had)
 	}
+
 	if aborted := up.done(); aborted != nil {
 		return nil, aborted
 	}
@@ -91,6 +97,7 @@ func (s *Server) finishRead(body []byte, err error) ([]byte, error) {
 	if errors.Is(err, io.EOF) {
 		return body, nil
 	}
+
 	s.intake.release(int64(cap(body)))
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = fmt.Errorf("%w: %w", errStalled, err)

@@ -18,6 +18,7 @@ func clientAddress(r *http.Request, proxies []netip.Prefix) netip.Addr {
 	if !network.Contain(proxies, peer) {
 		return peer
 	}
+
 	legacy := nonEmpty(strings.Split(strings.Join(r.Header["X-Forwarded-For"], ","), ","))
 	standard, ok := forwardedFor(strings.Join(r.Header["Forwarded"], ","))
 	switch {
@@ -28,6 +29,7 @@ func clientAddress(r *http.Request, proxies []netip.Prefix) netip.Addr {
 	case len(legacy) == 0:
 		return lastUntrusted(proxies, standard)
 	}
+
 	// Both headers are present. The proxy may have set only one, and the client may have forged the other. There is no
 	// way to tell which is which, so they must agree.
 	if client := lastUntrusted(proxies, legacy); client == lastUntrusted(proxies, standard) {
@@ -66,12 +68,14 @@ func forwardedFor(text string) (chain []string, ok bool) {
 		pairs, names int // counts for the current element
 		named        bool
 	)
+
 	for more := true; more; {
 		pair := forwardedPair.FindStringSubmatch(text)
 		if pair == nil {
 			return nil, false
 		}
 		text = text[len(pair[0]):]
+
 		if pair[1] != "" {
 			pairs++
 		}
@@ -79,10 +83,12 @@ func forwardedFor(text string) (chain []string, ok bool) {
 			names++
 			name, named = pair[2]+pair[3], true
 		}
+
 		more = pair[4] != ""
 		if pair[4] == ";" {
 			continue
 		}
+
 		if names > 1 {
 			return nil, false
 		}
@@ -91,6 +97,7 @@ func forwardedFor(text string) (chain []string, ok bool) {
 		}
 		name, pairs, names = "", 0, 0
 	}
+
 	if !named {
 		return nil, true
 	}

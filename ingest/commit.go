@@ -107,12 +107,14 @@ func (c *committer) submit(s *submission, timeout <-chan time.Time) ([]inbox.Sto
 	if c.isLarge(s) {
 		return c.submitLarge(s, timeout)
 	}
+
 	for range maxReroutes {
 		s.done = make(chan struct{})
 		s.err = nil
 		if !c.enqueue(s) {
 			return nil, errIntakeFull
 		}
+
 		select {
 		case <-s.done:
 			if !errors.Is(s.err, errReroute) {
@@ -123,15 +125,18 @@ func (c *committer) submit(s *submission, timeout <-chan time.Time) ([]inbox.Sto
 			return nil, errCommitTimeout
 		}
 	}
+
 	return nil, fmt.Errorf("route a request: %w", errChanging)
 }
 
 func (c *committer) enqueue(s *submission) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if len(c.waiting) >= c.cfg.IntakeCount {
 		return false
 	}
+
 	c.waiting = append(c.waiting, s)
 	c.rows += len(s.messages)
 	if c.mayFlush() {
@@ -144,10 +149,12 @@ func (c *committer) enqueue(s *submission) bool {
 func (c *committer) withdraw(s *submission) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	at := slices.Index(c.waiting, s)
 	if at < 0 {
 		return false
 	}
+
 	c.waiting = slices.Delete(c.waiting, at, at+1)
 	c.rows = c.rows - len(s.messages)
 	return true
@@ -162,6 +169,7 @@ func (c *committer) run(ctx context.Context) {
 		c.changed.Broadcast()
 	})
 	defer stop()
+
 	// Don't cancel a commit that has started: its submitters are still waiting for the result.
 	commitCtx := context.WithoutCancel(ctx)
 	var wg sync.WaitGroup
@@ -188,6 +196,7 @@ func (c *committer) next() (batch []*submission, rows int) {
 	for !c.mayFlush() && !(c.closed && c.rows == 0) {
 		c.changed.Wait()
 	}
+
 	n, bytes := 0, 0
 	for _, s := range c.waiting {
 		if n > 0 && (rows+len(s.messages) > c.cfg.BatchRows || bytes+s.bytes > c.cfg.BatchBytes) {
@@ -197,10 +206,12 @@ func (c *committer) next() (batch []*submission, rows int) {
 		rows += len(s.messages)
 		bytes += s.bytes
 	}
+
 	batch = c.waiting[:n:n]
 	c.waiting = c.waiting[n:]
 	c.rows -= rows
 	c.inFlight += rows
+
 	if c.mayFlush() {
 		c.changed.Signal()
 	}
@@ -240,9 +251,11 @@ func (c *committer) flush(ctx context.Context, batch []*submission) {
 		c.flush(ctx, batch[len(batch)/2:])
 		return
 	}
+
 	if err == nil {
 		distribute(stored, batch)
 	}
+
 	fresh := false // whether the batch created unclaimed deliveries
 	for _, s := range batch {
 		s.err = err
@@ -250,11 +263,13 @@ func (c *committer) flush(ctx context.Context, batch []*submission) {
 			fresh = fresh || (!s.stored[i].Duplicate && slices.ContainsFunc(s.messages[i].Routes, unclaimed))
 		}
 	}
+
 	// Wake the processors before the submitters. On a busy machine, handlers would otherwise be called only after the
 	// next batch.
 	if fresh {
 		c.cfg.Committed()
 	}
+
 	for _, s := range batch {
 		close(s.done)
 	}
@@ -279,6 +294,7 @@ func (c *committer) returnForReroute(batch []*submission) []*submission {
 		if !s.needsExpressions(snapshot) {
 			return false
 		}
+
 		s.err = errReroute
 		close(s.done)
 		return true
@@ -288,10 +304,12 @@ func (c *committer) returnForReroute(batch []*submission) []*submission {
 func (c *committer) insert(ctx context.Context, batch []*submission) ([]inbox.Stored, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.CommitTimeout)
 	defer cancel()
+
 	express := c.cfg.Express
 	if slices.ContainsFunc(batch, func(s *submission) bool { return s.spooled }) {
 		express = noExpress // a processor takes the time of an express claim from its message
 	}
+
 	var rows []inbox.Message
 	for try := range maxReroutes {
 		snapshot := c.cfg.Snapshots.Current()
@@ -305,6 +323,7 @@ func (c *committer) insert(ctx context.Context, batch []*submission) ([]inbox.St
 			}
 			rows = append(rows, s.messages...)
 		}
+
 		c.metrics.batchSize.Observe(float64(len(rows)))
 		report := express(snapshot, rows)
 		stored, err := c.cfg.Store.Insert(ctx, snapshot.Version, rows)
@@ -312,6 +331,7 @@ func (c *committer) insert(ctx context.Context, batch []*submission) ([]inbox.St
 		if !errors.Is(err, inbox.ErrStaleSnapshot) {
 			return stored, err
 		}
+
 		if holder, ok := c.cfg.Snapshots.(ChangeHolder); ok && try == reroutesBeforeLock {
 			release, err := holder.Hold(ctx)
 			if err != nil {
@@ -322,6 +342,7 @@ func (c *committer) insert(ctx context.Context, batch []*submission) ([]inbox.St
 			return nil, err
 		}
 	}
+
 	return nil, fmt.Errorf("route a batch: %w", errChanging)
 }
 

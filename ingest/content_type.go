@@ -11,10 +11,12 @@ func itemType(contentType string, decoded bool) string {
 	if !decoded && !strings.Contains(contentType, "-batch") {
 		return contentType
 	}
+
 	kind, params, err := mime.ParseMediaType(contentType)
 	if err != nil {
 		return contentType
 	}
+
 	changed := true
 	switch kind {
 	case "application/cloudevents-batch+json": // CloudEvents, JSON Event Format, sections 3 and 4
@@ -24,10 +26,12 @@ func itemType(contentType string, decoded bool) string {
 	default:
 		changed = false
 	}
+
 	if decoded && isUTF16(params["charset"]) {
 		params["charset"] = "utf-8"
 		changed = true
 	}
+
 	if !changed {
 		return contentType
 	}
@@ -38,6 +42,6 @@ func itemType(contentType string, decoded bool) string {
 // order.
 func isUTF16(charset string) bool {
 	charset = strings.ToLower(charset)
-	return (strings.Contains(charset, "16") && strings.Contains(charset, "utf")) ||
-		strings.Contains(charset, "unicode") || strings.Contains(charset, "ucs-2")
+	namesUTF16 := strings.Contains(charset, "16") && strings.Contains(charset, "utf")
+	return namesUTF16 || strings.Contains(charset, "unicode") || strings.Contains(charset, "ucs-2")
 }

@@ -41,6 +41,7 @@ func (s *Server) keepDifferentBodies(
 	if found, err := submitted.hasDifferentBody(); !found {
 		return err
 	}
+
 	for _, onlyTypes := range []bool{false, true} { // a different body may be stored already, with another type
 		if err := s.storeApart(submitted, onlyTypes, traffic, timeout); err != nil {
 			return err
@@ -49,6 +50,7 @@ func (s *Server) keepDifferentBodies(
 	if found, err := submitted.hasDifferentBody(); !found {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.CommitTimeout)
 	defer cancel()
 	for i := 0; i < len(submitted.stored); {
@@ -56,6 +58,7 @@ func (s *Server) keepDifferentBodies(
 			i++
 			continue
 		}
+
 		kept, end, err := describe(i)
 		if err != nil {
 			return err
@@ -66,6 +69,7 @@ func (s *Server) keepDifferentBodies(
 				kept.Differences = append(kept.Differences, difference)
 			}
 		}
+
 		if err := s.quarantineDifferent(ctx, submitted, &kept); err != nil {
 			return err
 		}
@@ -103,6 +107,7 @@ func (s *Server) storeApart(submitted *submission, onlyTypes bool, traffic *coun
 	if len(places) == 0 {
 		return nil
 	}
+
 	apart.route(s.cfg.Snapshots.Current())
 	stored, err := s.committer.submit(apart, timeout)
 	if errors.Is(err, errCommitTimeout) {
@@ -111,6 +116,7 @@ func (s *Server) storeApart(submitted *submission, onlyTypes bool, traffic *coun
 	if err != nil {
 		return err
 	}
+
 	for i, at := range places {
 		if !stored[i].Duplicate && submitted.stored[at].OtherType == messagetype.Same {
 			id := submitted.messages[at].MessageID
@@ -118,6 +124,7 @@ func (s *Server) storeApart(submitted *submission, onlyTypes bool, traffic *coun
 				SourceID: submitted.source.ID, MessageID: id, Count: 1, Stored: stored[i].ID,
 			})
 		}
+
 		// The store refuses a copy in a known API version, by reporting it as a duplicate of the first message.
 		if refused := stored[i].Duplicate && stored[i].ID == submitted.stored[at].ID; !refused {
 			submitted.messages[at] = apart.messages[i]
@@ -144,6 +151,7 @@ func (s *Server) quarantineDifferent(ctx context.Context, submitted *submission,
 		defer cancel()
 		return store.QuarantineDifferent(ctx, *kept)
 	}
+
 	size := int64(len(kept.Body) + len(kept.Headers) + len(kept.Head))
 	unsampled := submitted.spooled && q.limits.Count > 0 && size <= q.limits.Bytes
 	if !unsampled && !q.allowDifferent(source, size) {
@@ -152,6 +160,7 @@ func (s *Server) quarantineDifferent(ctx context.Context, submitted *submission,
 		}
 		return nil
 	}
+
 	err := store.QuarantineDifferent(ctx, *kept)
 	if errors.Is(err, inbox.ErrRefused) {
 		return errDifferentRefused // not ErrRefused: a 422 would blame the message, which is valid
@@ -168,9 +177,11 @@ func (q *quarantine) allowDifferent(source *inbox.Source, size int64) bool {
 	if q.limits.Count == 0 {
 		return false
 	}
+
 	q.mu.Lock()
 	why := q.exceededLimit(sampleKey{source.ID, inbox.DifferentBody}, size)
 	q.mu.Unlock()
+
 	if why != "" {
 		q.metrics.leftOut.WithLabelValues(source.Name, why).Inc()
 	}
@@ -196,11 +207,13 @@ type messageKey struct {
 func (d *differentCounts) add(n inbox.DifferentBodies) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	key := messageKey{n.SourceID, n.MessageID}
 	before, ok := d.counts[key]
 	if !ok && len(d.counts) >= maxPendingCounts {
 		return
 	}
+
 	if d.counts == nil {
 		d.counts = make(map[messageKey]inbox.DifferentBodies)
 	}
@@ -228,10 +241,12 @@ func (d *differentCounts) flush(ctx context.Context, to QuarantineStore, touched
 	}
 	d.touched = nil
 	d.mu.Unlock()
+
 	store, ok := to.(DifferentStore)
 	if len(counts) == 0 || !ok {
 		return
 	}
+
 	list := make([]inbox.DifferentBodies, 0, len(counts))
 	for _, n := range counts {
 		list = append(list, n)

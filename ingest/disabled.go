@@ -20,13 +20,20 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 	_, isTest := untraced(w).(*testAnswer)
 	arrivedAt := s.cfg.Clock()
 	client := clientAddress(r, s.cfg.TrustedProxies)
-	if isTest || s.quarantine.isOff() || in.verifier == nil || r.Method != http.MethodPost ||
-		r.ContentLength > in.bodyLimit || in.admitPath(r) != "" || in.access.refuses(client, r.Header) != "" {
+
+	canQuarantine := !isTest && !s.quarantine.isOff() && in.verifier != nil
+	isPostWithinLimit := r.Method == http.MethodPost && r.ContentLength <= in.bodyLimit
+	if !canQuarantine || !isPostWithinLimit {
+		return
+	}
+
+	if in.admitPath(r) != "" || in.access.refuses(client, r.Header) != "" {
 		return
 	}
 	if parameter := in.verifier.TokenParameter(); parameter != "" {
 		stripParameter(r.Header, r.URL.RawQuery, parameter)
 	}
+
 	body, err := s.readBody(w, r, in.bodyLimit)
 	if err != nil {
 		return
@@ -34,6 +41,7 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 	request := newRequest(r, in, s.cfg.PublicURL, body, arrivedAt)
 	a := arrival{in: in, request: request, reserved: int64(cap(body))}
 	defer func() { s.intake.release(a.reserved) }()
+
 	position, authentic := s.identify(&a)
 	if !authentic {
 		return
@@ -42,6 +50,7 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 		s.metrics.leftOut.WithLabelValues(in.source.Name, "rate_limited").Inc()
 		return
 	}
+
 	sp := s.cfg.Spool
 	answerBy := time.Now().Add(cmp.Or(in.deadline, s.cfg.CommitTimeout))
 	limit := time.Until(answerBy) / 3
@@ -53,9 +62,11 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 			Head: formatHead(request), Body: body, Client: client.String(),
 		}, limit) == nil
 	}
+
 	if spoolFirst && toSpool() {
 		return
 	}
+
 	kept := describe(in, request, client, inbox.SourceDisabled)
 	kept.Position = position
 	if !s.quarantine.writeNow(in, kept, estimateSize(int64(len(body)), r.Header), limit) && !spoolFirst {
@@ -69,6 +80,7 @@ func (s *Server) identify(a *arrival) (position string, authentic bool) {
 	if greeting, err := in.verifier.Handshake(r); greeting != nil || err != nil {
 		return "", false
 	}
+
 	items, err := s.verify(a)
 	hash := sha256.New()
 	if err != nil && !hasTooManyItems(err) && !isNoRoom(err) { // the items of an authentic batch are left unread
@@ -77,6 +89,7 @@ func (s *Server) identify(a *arrival) (position string, authentic bool) {
 		}
 		hash.Write(formatHead(r)) // other settings may find an id there
 	}
+
 	for _, item := range items {
 		_, _ = fmt.Fprintf(hash, "%q %q %q ", item.MessageID, item.MessageType, item.QueryHash)
 	}
@@ -102,14 +115,17 @@ func (q *quarantine) writeNow(in *ingress, kept inbox.Quarantined, size int64, l
 		q.bytes = q.bytes + size
 	}
 	q.mu.Unlock()
+
 	if why != "" {
 		q.metrics.leftOut.WithLabelValues(in.source.Name, why).Inc()
 		return false
 	}
+
 	select {
 	case q.wake <- struct{}{}:
 	default:
 	}
+
 	select {
 	case ok := <-written:
 		return ok
@@ -124,9 +140,11 @@ func (s *Server) quarantineSpooled(ctx context.Context, r *spool.Request, in *in
 	if s.quarantine.isOff() || in == nil || in.source.ID != r.SourceID {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.CommitTimeout)
 	defer cancel()
 	defer s.quarantine.different.touch(in.source.ID)
+
 	kept := s.describeSpooled(r, in, inbox.SourceDisabled)
 	kept.Position = r.Disabled
 	return s.quarantine.store.Quarantine(ctx, []inbox.Quarantined{kept})

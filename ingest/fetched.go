@@ -33,6 +33,7 @@ func (f *Fetched) Accept(
 		m.BodyHash = [16]byte{}
 		all.messages[i] = m
 	}
+
 	for range maxReroutes {
 		snapshot := f.Snapshots.Current()
 		all.route(snapshot)
@@ -44,10 +45,12 @@ func (f *Fetched) Accept(
 			}
 			return stored, err
 		}
+
 		if err := f.Snapshots.Refresh(ctx); err != nil {
 			return nil, err
 		}
 	}
+
 	return nil, fmt.Errorf("route fetched events: %w", errChanging)
 }
 

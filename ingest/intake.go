@@ -110,6 +110,7 @@ func (i *intake) reserveMore(n, size int64) bool {
 	if i.tryReserve(n) {
 		return true
 	}
+
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return i.wait(n, size)
@@ -122,10 +123,12 @@ func (i *intake) wait(n, size int64) bool {
 	began := time.Now()
 	element := i.addWaiter(w)
 	i.grantWaiters() // memory may have been released before this waiter was visible in queued
+
 	giveUp := time.NewTimer(reserveTimeout)
 	defer giveUp.Stop()
 	for {
 		recheck := time.NewTimer(i.abortStalled(time.Now()))
+
 		i.mu.Unlock()
 		timedOut := false
 		select {
@@ -136,6 +139,7 @@ func (i *intake) wait(n, size int64) bool {
 		}
 		recheck.Stop()
 		i.mu.Lock()
+
 		select {
 		case <-w.granted:
 			return true
@@ -145,6 +149,7 @@ func (i *intake) wait(n, size int64) bool {
 			i.removeWaiter(element)
 			return false
 		}
+
 		if i.aborting < n && time.Since(began) >= stallTimeout {
 			i.abortLargest(size)
 		}
@@ -154,6 +159,7 @@ func (i *intake) wait(n, size int64) bool {
 func (i *intake) addWaiter(w *waiter) *list.Element {
 	i.wanted += w.bytes
 	i.queued.Add(1)
+
 	for ahead := i.waiting.Back(); ahead != nil; ahead = ahead.Prev() {
 		if ahead.Value.(*waiter).size <= max(w.size, smallBody) {
 			return i.waiting.InsertAfter(w, ahead)
@@ -201,6 +207,7 @@ func (i *intake) abortLargest(waiting int64) {
 			largest = up
 		}
 	}
+
 	if largest.reserved > smallBody && largest.reserved >= 2*waiting {
 		i.abortUpload(largest, errNoRoomForLarge)
 	}
@@ -241,6 +248,7 @@ func (u *upload) progress(n int) {
 		return
 	}
 	u.received = 0
+
 	u.intake.mu.Lock()
 	defer u.intake.mu.Unlock()
 	u.progressAt = time.Now()
@@ -254,6 +262,7 @@ func (u *upload) progress(n int) {
 func (u *upload) grow(n int64) bool {
 	i := u.intake
 	grown := i.tryReserve(n)
+
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if u.aborted != nil {
@@ -263,10 +272,12 @@ func (u *upload) grow(n int64) bool {
 		}
 		return false
 	}
+
 	i.removeUpload(u)
 	if !grown && !i.wait(n, u.reserved+n) {
 		return false
 	}
+
 	u.reserved += n
 	i.addUpload(u)
 	return true

@@ -39,6 +39,7 @@ func (c *committer) submitLarge(s *submission, timeout <-chan time.Time) ([]inbo
 				s.err = c.commitParts(s)
 			}()
 		}
+
 		select {
 		case <-first.done:
 		case <-timeout:
@@ -46,6 +47,7 @@ func (c *committer) submitLarge(s *submission, timeout <-chan time.Time) ([]inbo
 			return nil, errCommitTimeout
 		}
 		c.large.forget(first)
+
 		if !again {
 			return s.stored, s.err
 		}
@@ -80,8 +82,10 @@ func (l *largeSubmissions) join(s *submission) (first *submission, again bool) {
 		hash.Write(m.BodyHash[:])
 	}
 	key := [sha256.Size]byte(hash.Sum(nil))
+
 	s.done = make(chan struct{})
 	s.err = nil
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	first = l.byHash[key]
@@ -89,6 +93,7 @@ func (l *largeSubmissions) join(s *submission) (first *submission, again bool) {
 		close(s.done) // s itself will not be committed
 		return first, true
 	}
+
 	if l.byHash == nil {
 		l.byHash = make(map[[sha256.Size]byte]*submission)
 	}
@@ -103,6 +108,7 @@ func (l *largeSubmissions) keep(s *submission) {
 	if slices.Contains(l.timedOut, s) || !slices.Contains(slices.Collect(maps.Values(l.byHash)), s) {
 		return
 	}
+
 	l.timedOut = append(l.timedOut, s)
 	if len(l.timedOut) > maxTimedOut {
 		l.drop(l.timedOut[0])
@@ -129,6 +135,7 @@ func (c *committer) commitParts(s *submission) error {
 		if c.isClosed() {
 			return errStopping
 		}
+
 		part := c.nextPart(s)
 		if err := c.commitPart(part); err != nil {
 			return err
@@ -159,6 +166,7 @@ func (c *committer) commitPart(part *submission) error {
 		c.largePartSlot <- struct{}{}
 		c.flush(context.Background(), []*submission{part})
 		<-c.largePartSlot
+
 		if !errors.Is(part.err, errReroute) {
 			return part.err
 		}

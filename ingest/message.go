@@ -19,10 +19,16 @@ func newSubmission(source *inbox.Source, header http.Header, items []providers.I
 	if items[0].Part {
 		contentType = itemType(contentType, decoded)
 	}
+
 	isKept := func(name string) bool {
-		return !inbox.IsDroppedHeader(name) && name != items[0].TokenHeader && // TokenHeader contains the secret
-			(!decoded || name != "Content-Encoding")
+		if inbox.IsDroppedHeader(name) {
+			return false
+		}
+		containsSecret := name == items[0].TokenHeader
+		isStaleEncoding := decoded && name == "Content-Encoding"
+		return !containsSecret && !isStaleEncoding
 	}
+
 	var sharedHeaders [2][2]inbox.Headers // headers shared between items, indexed by [derived][unsigned]
 	var remarked map[string]inbox.Headers
 	for i, item := range items {
@@ -37,6 +43,7 @@ func newSubmission(source *inbox.Source, header http.Header, items []providers.I
 			}
 			*shared = inbox.NewHeaders(notes, header, isKept)
 		}
+
 		headers := *shared
 		if len(item.Remarks) > 0 {
 			if remarked == nil {
@@ -51,6 +58,7 @@ func newSubmission(source *inbox.Source, header http.Header, items []providers.I
 		if item.LeftPacked {
 			headers = headers.LeftPacked()
 		}
+
 		sum := sha256.Sum256(item.Body)
 		s.messages[i] = inbox.Message{
 			SourceID: source.ID, MessageID: item.MessageID, MessageType: item.MessageType, EventTime: item.EventTime,

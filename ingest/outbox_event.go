@@ -39,6 +39,7 @@ func readEvent(source *inbox.Source, q *inbox.Quarantined) (*submission, error) 
 	if err := json.Unmarshal(q.Head, &kept); err != nil {
 		return nil, err
 	}
+
 	sum := sha256.Sum256(q.Body)
 	submitted := &submission{source: source, bytes: len(q.Body), messages: []inbox.Message{{
 		SourceID: source.ID, MessageID: kept.MessageID, MessageType: kept.MessageType, EventTime: kept.EventTime,

@@ -24,9 +24,11 @@ func normalizeRoute(r *http.Request) bool {
 	first, rest := cutSegment(sentPath(r))
 	escapedName, rest := cutSegment(rest)
 	name, err := url.PathUnescape(escapedName)
-	if first != "in" || err != nil || name == "" || name == chi.URLParam(r, "source") {
+	namesSource := first == "in" && err == nil && name != ""
+	if !namesSource || name == chi.URLParam(r, "source") {
 		return false
 	}
+
 	token, rest := cutSegment(rest)
 	params := &chi.RouteContext(r.Context()).URLParams
 	params.Add("source", name)
@@ -54,6 +56,7 @@ func (in *ingress) splitPath(r *http.Request) (token, further string) {
 	if len(in.access.tokens) > 0 {
 		return token, further
 	}
+
 	if token != "" && further == "" { // the router may have decoded this last segment
 		path := sentPath(r)
 		return "", path[strings.LastIndexByte(path, '/')+1:]
@@ -71,6 +74,7 @@ func (in *ingress) admitPath(r *http.Request) (reason string) {
 		}
 		stripToken(r.Header, token)
 	}
+
 	switch path, valid := subpath.Clean(further); {
 	case valid && path == "":
 		return ""

@@ -81,6 +81,7 @@ func (q *quarantine) reserve(in *ingress, reason string, body int64, h http.Head
 	if q.isOff() {
 		return false
 	}
+
 	why := q.reserveBytes(sampleKey{in.source.ID, reason}, estimateSize(body, h))
 	if why != "" {
 		q.metrics.leftOut.WithLabelValues(in.source.Name, why).Inc()
@@ -122,16 +123,19 @@ func describe(in *ingress, request *providers.Request, client netip.Addr, reason
 		Headers: allHeaders(withoutQueryCredentials(request, in.source.Secrets)).Masked(in.signature),
 		Head:    formatHead(request),
 	}
+
 	kept.Headers = append(inbox.NewHeaders(inbox.Notes{Path: request.KeptPath}, nil, nil), kept.Headers...)
 	if in.verifier != nil { // a spooled request may outlast its sheet
 		kept.Items = in.verifier.Count(request.Body)
 	}
+
 	switch providers.Reason(reason) {
 	case providers.MalformedBody, providers.NoMessageID, providers.TooLarge:
 		// Verify again to get the error's detail. Only sampled requests get here, so the cost is small.
 		_, err := in.verifier.Verify(request)
 		kept.Headers = kept.Headers.WithRemarks(rejectionDetail(err))
 	}
+
 	if client.IsValid() {
 		kept.Client = client.String()
 	}
@@ -161,6 +165,7 @@ func (q *quarantine) exceededLimit(kind sampleKey, size int64) string {
 		sampler = rate.NewLimiter(sampleRate, sampleBurst)
 		q.samplers[kind] = sampler
 	}
+
 	if size > q.limits.Bytes {
 		return "too_large" // trimming would evict all other requests, and then this one
 	}
@@ -178,6 +183,7 @@ func (q *quarantine) run(ctx context.Context) {
 	}
 	ticker := time.NewTicker(storeInterval)
 	defer ticker.Stop()
+
 	touched := make(map[int64]bool)
 	trimmed := time.Time{}
 	wake := q.wake
@@ -188,12 +194,16 @@ func (q *quarantine) run(ctx context.Context) {
 		case <-ticker.C:
 		case <-wake:
 		}
+
 		wake = q.wake
 		if !q.flush(context.WithoutCancel(ctx), touched) {
 			wake = nil // don't send the whole buffer again for each request
 		}
 		q.different.flush(context.WithoutCancel(ctx), q.store, touched)
-		if since := time.Since(trimmed); !done && (since >= expireInterval || (len(touched) > 0 && since >= trimInterval)) {
+
+		since := time.Since(trimmed)
+		trimIsDue := since >= expireInterval || (len(touched) > 0 && since >= trimInterval)
+		if !done && trimIsDue {
 			trimmed = time.Now()
 			q.trim(ctx, touched)
 		}
@@ -209,19 +219,23 @@ func (q *quarantine) flush(ctx context.Context, touched map[int64]bool) bool {
 	q.weight = 0
 	q.waiters = nil
 	q.mu.Unlock()
+
 	if len(batch) == 0 {
 		return true
 	}
+
 	now := q.clock()
 	for i := range batch {
 		batch[i].Waited = now.Sub(batch[i].ReceivedAt)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	err := q.store.Quarantine(ctx, batch)
 	for _, written := range waiters {
 		written <- err == nil
 	}
+
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if err != nil && !errors.Is(err, inbox.ErrRefused) {
@@ -229,6 +243,7 @@ func (q *quarantine) flush(ctx context.Context, touched map[int64]bool) bool {
 		q.weight += weight
 		return false
 	}
+
 	q.bytes -= weight
 	for i := range batch {
 		touched[batch[i].SourceID] = true
@@ -245,6 +260,7 @@ func (q *quarantine) trim(ctx context.Context, touched map[int64]bool) {
 	for id := range touched {
 		sources = append(sources, id)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	err := q.store.TrimQuarantine(ctx, sources, q.limits)
@@ -272,6 +288,7 @@ func parseRequest(head, body []byte, arrivedAt time.Time) *providers.Request {
 	first, lines, _ := bytes.Cut(head, []byte("\r\n"))
 	r.Path, r.RawQuery, _ = strings.Cut(string(first), "?")
 	r.Path, r.KeptPath, _ = strings.Cut(r.Path, " ")
+
 	for name, value := range inbox.Headers(lines).All() {
 		r.Header[name] = append(r.Header[name], value)
 	}
@@ -284,6 +301,7 @@ func maskQuery(query string, stored ...string) string {
 	if query == "" {
 		return ""
 	}
+
 	var parts []string
 	for _, p := range inbox.ParseQuery(query) {
 		switch name, _, named := strings.Cut(p.Raw, "="); {

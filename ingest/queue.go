@@ -38,10 +38,12 @@ func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.Q
 	if snapshot.Version == 0 {
 		return inbox.ErrUnavailable
 	}
+
 	in := s.ingresses(snapshot)[source.Name]
 	if in == nil || in.verifier == nil || in.source.ID != source.ID { // a name may be reused after a deletion
 		return errMisconfigured
 	}
+
 	ctx = context.WithoutCancel(ctx) // finish the batch, or the completed part would be repeated
 	var unreadable []inbox.Quarantined
 	for len(batch) > 0 {
@@ -58,11 +60,13 @@ func (s *Server) Take(ctx context.Context, source *inbox.Source, batch []inbox.Q
 				unreadable = append(unreadable, s.describeQueued(in, q, string(reason)))
 			}
 		}
+
 		if err := s.commitQueued(ctx, in, readable); err != nil {
 			return err
 		}
 		batch = batch[len(read):]
 	}
+
 	// Quarantine these last. If a commit above fails, the batch is retried, and each retry would quarantine them again.
 	for _, kept := range unreadable {
 		if err := s.quarantineMessage(ctx, in, kept); err != nil {
@@ -89,6 +93,7 @@ func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
 		all[i].request = &providers.Request{Method: http.MethodPost, Path: path, Header: m.Header, Body: m.Body, Now: now}
 		all[i].original = m.Original
 	}
+
 	var (
 		wg          sync.WaitGroup
 		next, size  atomic.Int64 // indexes are taken in order, so the result is a prefix of the batch
@@ -101,6 +106,7 @@ func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
 				if i >= len(all) {
 					return
 				}
+
 				q := &all[i]
 				items, err := in.verifier.Verify(q.request)
 				q.err = err
@@ -116,6 +122,7 @@ func (in *ingress) read(batch []inbox.QueueMessage, now time.Time) []queued {
 		})
 	}
 	wg.Wait()
+
 	return all[:min(int(next.Load()), len(all))]
 }
 
@@ -125,6 +132,7 @@ func (s *Server) commitQueued(ctx context.Context, in *ingress, batch []queued) 
 	if len(batch) == 0 {
 		return nil
 	}
+
 	all := &submission{source: in.source, messages: make([]inbox.Message, 0, len(batch))}
 	for _, q := range batch {
 		all.messages = append(all.messages, q.messages...)
@@ -132,10 +140,12 @@ func (s *Server) commitQueued(ctx context.Context, in *ingress, batch []queued) 
 			all.bytes += len(q.messages[i].Body)
 		}
 	}
+
 	traced := s.traceQueued(in.source, batch, all.messages)
 	all.route(s.cfg.Snapshots.Current())
 	stored, err := s.committer.submit(all, nil)
 	traced.end(stored, err)
+
 	switch {
 	case errors.Is(err, inbox.ErrRefused) && len(batch) == 1:
 		return s.quarantineMessage(ctx, in, s.describeQueued(in, batch[0], refusedRow))
@@ -148,6 +158,7 @@ func (s *Server) commitQueued(ctx context.Context, in *ingress, batch []queued) 
 	case err != nil:
 		return err
 	}
+
 	next, end := 0, 0 // batch[:next] contains all.messages[:end]
 	err = s.keepDifferentBodies(ctx, all, in.traffic, nil, func(i int) (inbox.Quarantined, int, error) {
 		for ; end <= i; next++ {
@@ -160,6 +171,7 @@ func (s *Server) commitQueued(ctx context.Context, in *ingress, batch []queued) 
 	if err != nil {
 		return err
 	}
+
 	s.count(all, in.traffic)
 	return nil
 }
@@ -170,11 +182,13 @@ func (s *Server) quarantineMessage(ctx context.Context, in *ingress, kept inbox.
 	if s.quarantine.store == nil {
 		return errNoQuarantine
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.CommitTimeout)
 	defer cancel()
 	if err := s.quarantine.store.Quarantine(ctx, []inbox.Quarantined{kept}); err != nil {
 		return err
 	}
+
 	in.traffic.refused.Add(1)
 	s.metrics.rejected.WithLabelValues(in.source.Name, kept.RefusedFor).Inc()
 	return nil
@@ -185,12 +199,14 @@ func (s *Server) describeQueued(in *ingress, q queued, reason string) inbox.Quar
 	kept := describe(in, q.request, netip.Addr{}, reason)
 	kept.Held = true
 	kept.Position = q.request.Header.Get(inbox.HeaderQueuePosition)
+
 	// The head is stored only if there is an encryption key. So the producer's original headers also go into Headers,
 	// without secrets, as a fallback.
 	line, headers, _ := bytes.Cut(kept.Head, []byte("\r\n"))
 	kept.Head = slices.Concat(line, []byte("\r\n"), inbox.Headers(headers).WithOriginal(q.original))
 	unsealed := withoutCredentials(q.original, in.signature).Without(inbox.IsSecretHeader)
 	kept.Headers = kept.Headers.WithOriginal(unsealed)
+
 	kept.Method = "" // a queue message has no HTTP method
 	return kept
 }

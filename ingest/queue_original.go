@@ -16,6 +16,7 @@ func (s *submission) keepOriginal(original *inbox.QueueOriginal, body []byte, it
 	if original == nil {
 		return
 	}
+
 	original = withoutCredentials(original, items[0].TokenHeader)
 	if len(items) > 1 || !bytes.Equal(items[0].Body, body) {
 		// Properties and Content-* headers describe the whole body, so they are wrong for a part of it.
@@ -23,6 +24,7 @@ func (s *submission) keepOriginal(original *inbox.QueueOriginal, body []byte, it
 			return strings.HasPrefix(strings.ToLower(name), "content-")
 		})
 	}
+
 	var plain, noted inbox.Headers // cached, because most items have the same headers
 	for i := range s.messages {
 		m := &s.messages[i]

@@ -65,6 +65,7 @@ func (c *Recheck) Run(
 	if err != nil {
 		return nil, err
 	}
+
 	verified := make([]inbox.Verification, 0, len(list))
 	fresh := false
 	defer func() {
@@ -72,6 +73,7 @@ func (c *Recheck) Run(
 			c.Committed()
 		}
 	}()
+
 	asked := len(f.IDs) > 0 || f.RefusedFor != ""
 	for _, q := range list {
 		if (q.RefusedFor == inbox.DifferentBody || q.RefusedFor == inbox.SourceDisabled) && !asked {
@@ -80,6 +82,7 @@ func (c *Recheck) Run(
 			verified = append(verified, inbox.Verification{Quarantined: q, Refused: q.RefusedFor})
 			continue
 		}
+
 		v, err := c.verify(ctx, by, q.ID, dryRun)
 		if errors.Is(err, inbox.ErrNotFound) {
 			v = inbox.Verification{Quarantined: q, Refused: goneMeanwhile}
@@ -88,6 +91,7 @@ func (c *Recheck) Run(
 		if err != nil {
 			return verified, err
 		}
+
 		for _, stored := range v.Stored {
 			fresh = fresh || !stored.Duplicate
 		}
@@ -104,6 +108,7 @@ func (c *Recheck) verify(ctx context.Context, by inbox.Actor, id int64, dryRun b
 	if err != nil {
 		return inbox.Verification{}, err
 	}
+
 	v := inbox.Verification{Quarantined: *q}
 	for range maxReroutes {
 		snapshot := c.Snapshots.Current()
@@ -112,6 +117,7 @@ func (c *Recheck) verify(ctx context.Context, by inbox.Actor, id int64, dryRun b
 		if v.Refused != "" || dryRun {
 			return v, nil
 		}
+
 		s.route(snapshot)
 		v.Stored, err = c.Store.Accept(ctx, by, snapshot.Version, id, s.messages)
 		switch {
@@ -126,10 +132,12 @@ func (c *Recheck) verify(ctx context.Context, by inbox.Actor, id int64, dryRun b
 			}
 			return v, err
 		}
+
 		if err := c.Snapshots.Refresh(ctx); err != nil {
 			return v, err
 		}
 	}
+
 	return v, fmt.Errorf("route a quarantined request: %w", errChanging)
 }
 
@@ -152,10 +160,12 @@ func (c *Recheck) read(
 		}
 		return nil, headNotKept, ""
 	}
+
 	verifier, err := configureSafely(c.Configure, source)
 	if err != nil {
 		return nil, "misconfigured", ""
 	}
+
 	head := q.Head
 	if head == nil { // a queue message; the masked headers are enough, because it isn't authenticated by them
 		head = append([]byte("\r\n"), q.Headers...)
@@ -166,6 +176,7 @@ func (c *Recheck) read(
 	if source.TakesRequests() {
 		request.BodyLimit = bodyLimit(source, verifier, cmp.Or(c.BodyLimit, defaultBodyLimit))
 	}
+
 	if q.RefusedFor == wrongAddress || q.RefusedFor == wrongPassword {
 		asked, err := newAccess(source)
 		if err != nil {
@@ -176,10 +187,12 @@ func (c *Recheck) read(
 			return nil, reason, ""
 		}
 	}
+
 	greeting, err := verifier.Handshake(request)
 	if err == nil && (greeting != nil || request.Method != http.MethodPost) {
 		return nil, isHandshake, ""
 	}
+
 	authentic := false
 	if dryRun && q.RefusedFor == tooManyItems {
 		// The leader makes dry runs by itself. Only an operator may let a batch take more memory than the intake has.
@@ -195,6 +208,7 @@ func (c *Recheck) read(
 	if err != nil {
 		return nil, string(rejectionReason(err)), rejectionDetail(err)
 	}
+
 	s = newSubmission(source, withoutDropped(request, items[0].Query), items)
 	_, headers, _ := bytes.Cut(head, []byte("\r\n"))
 	s.keepOriginal(inbox.Headers(headers).Original(), q.Body, items)

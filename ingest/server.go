@@ -102,6 +102,7 @@ func New(cfg Config) *Server {
 		log:    cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 20, Period: time.Second}),
 		intake: intake{limit: cfg.IntakeBytes, gauge: m.intake},
 	}
+
 	s.sources.Store(&compiled{})
 	return s
 }
@@ -136,6 +137,7 @@ func (s *Server) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	committing, stopCommitting := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopCommitting()
+
 	wg.Go(func() { s.committer.run(committing) })
 	wg.Go(func() { s.quarantine.run(ctx) })
 	defer periodic.Start(ctx, s.cfg.Logger,
@@ -146,6 +148,7 @@ func (s *Server) Run(ctx context.Context) error {
 	} else {
 		context.AfterFunc(ctx, stopCommitting)
 	}
+
 	wg.Wait()
 	s.followed.Wait()
 	return nil
@@ -162,25 +165,30 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.serveTraced(w, r)
 		return
 	}
+
 	arrivedAt := s.cfg.Clock()
 	snapshot := s.cfg.Snapshots.Current()
 	in := s.find(w, r, snapshot)
 	if in == nil {
 		return
 	}
+
 	a, ok := s.receive(w, r, in, arrivedAt)
 	if !ok {
 		return
 	}
 	defer func() { s.intake.release(a.reserved) }()
+
 	if a.items, ok = s.authenticate(w, r, &a); !ok {
 		return
 	}
+
 	submitted, err := s.store(w, r, &a, snapshot)
 	if err != nil {
 		s.notStored(w, r, &a, err)
 		return
 	}
+
 	s.metrics.latency.Observe(time.Since(a.complete).Seconds())
 	if submitted == nil {
 		s.answerSpooled(w, in)
@@ -197,6 +205,7 @@ func (s *Server) find(w http.ResponseWriter, r *http.Request, snapshot *inbox.Sn
 		s.fail(w, r, nil, "database_unavailable", inbox.ErrUnavailable)
 		return nil
 	}
+
 	in := s.ingresses(snapshot)[chi.URLParam(r, "source")]
 	if test, ok := untraced(w).(*testAnswer); ok {
 		in = test.standIn
@@ -205,6 +214,7 @@ func (s *Server) find(w http.ResponseWriter, r *http.Request, snapshot *inbox.Sn
 		in = nil
 	}
 	traceOf(w).found(in)
+
 	if in == nil || !in.source.Enabled {
 		s.unregistered(w, r, in)
 		return nil
@@ -213,6 +223,7 @@ func (s *Server) find(w http.ResponseWriter, r *http.Request, snapshot *inbox.Sn
 		s.fail(w, r, in, "misconfigured", in.fault)
 		return nil
 	}
+
 	if parameter := in.verifier.TokenParameter(); parameter != "" {
 		stripParameter(r.Header, r.URL.RawQuery, parameter)
 	}
@@ -241,11 +252,13 @@ func (s *Server) receive(
 		s.tooLarge(w, r, in)
 		return arrival{}, false
 	}
+
 	body, err := s.readBody(w, r, in.bodyLimit)
 	if err != nil {
 		s.bodyFailed(w, r, in, err)
 		return arrival{}, false
 	}
+
 	a = arrival{in: in, reserved: int64(cap(body)), complete: time.Now(), trace: traceOf(w)}
 	a.request = newRequest(r, in, s.cfg.PublicURL, body, arrivedAt)
 	return a, true
@@ -264,21 +277,25 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request, a *arrival
 		s.greet(w, r, a, greeting)
 		return nil, false
 	}
+
 	if r.Method != http.MethodPost {
 		s.rejected(w, r, a.in, "method_not_allowed", nil)
 		w.Header().Set("Allow", http.MethodPost)
 		http.Error(w, "messages must be sent by POST", http.StatusMethodNotAllowed)
 		return nil, false
 	}
+
 	items, err := s.verify(a)
 	if err != nil {
 		s.notVerified(w, r, a, err)
 		return nil, false
 	}
+
 	a.trace.verified()
 	if r.UserAgent() != inbox.TestUserAgent {
 		s.cfg.Tally.NoteWebhook()
 	}
+
 	if a.in.exceedsRate() {
 		s.fail(w, r, a.in, "rate_limited", errRateLimited)
 		return nil, false
@@ -294,6 +311,7 @@ func (s *Server) greet(w http.ResponseWriter, r *http.Request, a *arrival, greet
 		s.fail(w, r, a.in, "confirmation_not_kept", errNotKept)
 		return
 	}
+
 	s.metrics.handshakes.WithLabelValues(name).Inc()
 	write(w, greeting.Answer)
 }
@@ -318,10 +336,12 @@ func (s *Server) quarantineUnread(
 	w http.ResponseWriter, r *http.Request, in *ingress, client netip.Addr, reason string,
 ) {
 	in.traffic.refused.Add(1)
+
 	size := r.ContentLength
 	if size < 0 || size > in.bodyLimit || !s.quarantine.reserve(in, reason, size, r.Header) {
 		return
 	}
+
 	body, err := s.readBody(w, r, in.bodyLimit)
 	if err != nil {
 		s.quarantine.unreserve(size, r.Header)

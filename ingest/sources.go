@@ -58,12 +58,14 @@ func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {
 	if c := s.sources.Load(); c.snapshot == snapshot {
 		return c.byName
 	}
+
 	before := s.sources.Load()
 	c := &compiled{snapshot: snapshot, byName: make(map[string]*ingress, len(snapshot.Sources))}
 	for _, source := range snapshot.Sources {
 		if source.Kind() == inbox.SourceOutbox {
 			continue // outbox events don't go through a sheet
 		}
+
 		// Compare all fields, not only UpdatedAt: the source may have been changed with psql, or a file with its secrets may
 		// have changed.
 		known := before.byName[source.Name]
@@ -71,6 +73,7 @@ func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {
 			c.byName[source.Name] = known
 			continue
 		}
+
 		in := &ingress{
 			source: source, signature: s.cfg.SignatureHeader(source), traffic: s.traffic.of(source.ID),
 			bodyLimit: source.BodyLimit, deadline: source.AnswerDeadline, limiter: newLimiter(source),
@@ -93,8 +96,10 @@ func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {
 			// A body larger than the intake could never be reserved, and would get 503 forever instead of 413.
 			in.bodyLimit = min(bodyLimit(source, verifier, s.cfg.BodyLimit), s.intake.limit-1)
 		}
+
 		c.byName[source.Name] = in
 	}
+
 	s.sources.Store(c)
 	return c.byName
 }
@@ -109,6 +114,7 @@ func newLimiter(source *inbox.Source) *rate.Limiter {
 	if source.RateLimit == 0 {
 		return nil
 	}
+
 	burst := source.RateBurst
 	if burst == 0 {
 		burst = int(math.Ceil(source.RateLimit))

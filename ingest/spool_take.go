@@ -29,6 +29,7 @@ func (s *Server) takeSpooled(ctx context.Context, requests []*spool.Request) err
 		return err
 	}
 	snapshot := s.cfg.Snapshots.Current()
+
 	var all []taken
 	for _, r := range requests {
 		in := s.ingresses(snapshot)[r.Source]
@@ -38,12 +39,14 @@ func (s *Server) takeSpooled(ctx context.Context, requests []*spool.Request) err
 			}
 			continue
 		}
+
 		r.Held = whyHeld(r, in, s.cfg.Clock())
 		if r.Held == "" {
 			all = append(all, taken{spooledSubmission(r, in, s.cfg.Clock()), r, in})
 			all[len(all)-1].route(snapshot)
 		}
 	}
+
 	for len(all) > 0 {
 		batch := s.nextSpooled(all)
 		if err := s.commitSpooled(ctx, batch); err != nil {
@@ -56,12 +59,17 @@ func (s *Server) takeSpooled(ctx context.Context, requests []*spool.Request) err
 
 // whyHeld returns why a request must wait for an operator, or "". in is the source that now has its name.
 func whyHeld(r *spool.Request, in *ingress, now time.Time) spool.Reason {
-	if in == nil || !in.source.TakesRequests() || (in.source.ID != r.SourceID && !r.Accepted) {
+	if in == nil || !in.source.TakesRequests() {
+		return spool.SourceDeleted
+	}
+	nameWasReused := in.source.ID != r.SourceID
+	if nameWasReused && !r.Accepted {
 		return spool.SourceDeleted
 	}
 	if in.source.SecretFault != "" && in.source.UpdatedAt.Equal(r.SourceUpdatedAt) {
 		return "" // this instance can't read the secrets, but nobody has changed them
 	}
+
 	var current []spool.Secret
 	for i := range in.source.Secrets {
 		current = append(current, signingSecret(in.source, i))
@@ -69,6 +77,7 @@ func whyHeld(r *spool.Request, in *ingress, now time.Time) spool.Reason {
 	for _, key := range in.source.AccessKeys {
 		current = append(current, accessSecret(key))
 	}
+
 	for _, passed := range r.Secrets {
 		inForce := slices.ContainsFunc(current, func(c spool.Secret) bool { return c.Hash == passed.Hash })
 		expiredSince := r.ArrivedAt.Before(passed.NotAfter) && !passed.NotAfter.After(now.Add(time.Second))
@@ -87,6 +96,7 @@ func spooledSubmission(r *spool.Request, in *ingress, now time.Time) *submission
 	if days := in.source.Retention.MessageDays; days > 0 && now.Add(time.Hour).After(receivedAt.AddDate(0, 0, days)) {
 		receivedAt = now
 	}
+
 	for i := range s.messages {
 		m := &s.messages[i]
 		m.SourceID = in.source.ID
@@ -114,6 +124,7 @@ func spooledTypeRule(m *inbox.Message, current *messagetype.Rule) *messagetype.R
 	if current.Read(m.Headers, m.Headers.Query(), m.Body) == m.MessageType {
 		return current
 	}
+
 	renamed := *current
 	renamed.ID = 0
 	return &renamed
@@ -126,6 +137,7 @@ func (s *Server) nextSpooled(all []taken) []taken {
 		source int64
 		key    string
 	}
+
 	rows := 0
 	bytes := 0
 	uncertain := make(map[lane]bool)
@@ -138,6 +150,7 @@ func (s *Server) nextSpooled(all []taken) []taken {
 		if follows || rows > s.cfg.BatchRows || bytes > s.cfg.BatchBytes {
 			return all[:max(n, 1)]
 		}
+
 		for i := range t.messages {
 			if m := &t.messages[i]; m.OwnMessage && isOrdered(m) {
 				uncertain[lane{m.SourceID, m.OrderingKey}] = true
@@ -163,6 +176,7 @@ func (s *Server) commitSpooled(ctx context.Context, batch []taken) error {
 	case err != nil:
 		return err
 	}
+
 	s.cfg.Committed()
 	for _, t := range batch {
 		err := s.keepDifferentBodies(ctx, t.submission, t.in.traffic, nil, func(int) (inbox.Quarantined, int, error) {
@@ -183,10 +197,12 @@ func (s *Server) insertSpooled(ctx context.Context, batch []taken) error {
 	if len(batch) == 1 && s.committer.isLarge(batch[0].submission) {
 		return s.committer.commitParts(batch[0].submission)
 	}
+
 	submissions := make([]*submission, len(batch))
 	for i, t := range batch {
 		submissions[i] = t.submission
 	}
+
 	for range maxReroutes {
 		stored, err := s.committer.insert(ctx, submissions)
 		if !errors.Is(err, errReroute) {
@@ -199,6 +215,7 @@ func (s *Server) insertSpooled(ctx context.Context, batch []taken) error {
 			t.route(s.cfg.Snapshots.Current())
 		}
 	}
+
 	return fmt.Errorf("route spooled requests: %w", errChanging)
 }
 

@@ -27,12 +27,16 @@ func (s *Server) commitOrSpool(
 		left     = func() time.Duration { return time.Until(answerBy) }
 		ordered  = routed == nil && submitted.isOrdered()
 	)
-	if routed != nil || s.prefersSpool(a, submitted) || (ordered && sp.MayOvertake(left())) {
+	mayBreakOrder := func() bool { return ordered && sp.MayOvertake(left()) }
+
+	if routed != nil || s.prefersSpool(a, submitted) || mayBreakOrder() {
 		err := s.spool(r, a, left()*9/10) // a commit is unlikely to work, or may break the order
 		// A full spool gets room as soon as the database works, so order is worth a refusal. A broken one may stay so.
-		if err == nil || routed != nil || (ordered && errors.Is(err, spool.ErrFull)) {
+		refusalKeepsOrder := ordered && errors.Is(err, spool.ErrFull)
+		if err == nil || routed != nil || refusalKeepsOrder {
 			return err == nil, err
 		}
+
 		if commitErr := s.commit(r, a, submitted, left()); commitErr != nil {
 			return false, fmt.Errorf("%w; %w", commitErr, err)
 		}
@@ -42,6 +46,7 @@ func (s *Server) commitOrSpool(
 		}
 		return false, nil
 	}
+
 	limit := min(left()/2, s.cfg.CommitTimeout)
 	if sp.Unusable() != nil && !sp.DatabaseDown() {
 		limit = min(left()*9/10, s.cfg.CommitTimeout)
@@ -50,9 +55,11 @@ func (s *Server) commitOrSpool(
 	if commitErr == nil || errors.Is(commitErr, inbox.ErrRefused) {
 		return false, commitErr
 	}
+
 	if !errors.Is(commitErr, errIntakeFull) {
 		sp.DatabaseFailed()
 	}
+
 	if err := s.spool(r, a, left()); err != nil {
 		return false, fmt.Errorf("%w; %w", commitErr, err)
 	}
@@ -63,8 +70,12 @@ func (s *Server) commitOrSpool(
 // the intake, and later ones couldn't even be read.
 func (s *Server) prefersSpool(a *arrival, submitted *submission) bool {
 	crowded := s.intake.used.Load()-a.reserved > s.intake.limit/2
-	return submitted.version == spool.CopyVersion ||
-		((crowded || s.cfg.Spool.DatabaseDown()) && s.cfg.Spool.Unusable() == nil)
+	if submitted.version == spool.CopyVersion {
+		return true
+	}
+
+	databaseIsSlowOrDown := crowded || s.cfg.Spool.DatabaseDown()
+	return databaseIsSlowOrDown && s.cfg.Spool.Unusable() == nil
 }
 
 func (s *submission) isOrdered() bool {
@@ -84,15 +95,18 @@ func (s *Server) spool(r *http.Request, a *arrival, limit time.Duration) error {
 		Messages:  a.submission().messages, Whole: !a.items[0].Part, Secrets: secretsPassed(r, a),
 		Head: formatHead(a.request), Body: a.request.Body,
 	}
+
 	if err := s.reserveForSpool(a, request.Messages); err != nil {
 		return err
 	}
+
 	if request.Whole {
 		request.Messages[0].Body = nil
 	}
 	if client := clientAddress(r, s.cfg.TrustedProxies); client.IsValid() {
 		request.Client = client.String()
 	}
+
 	return s.cfg.Spool.Write(request, limit)
 }
 
@@ -102,6 +116,7 @@ func secretsPassed(r *http.Request, a *arrival) (passed []spool.Secret) {
 	if signed := slices.IndexFunc(a.items, func(i providers.Item) bool { return i.Secret >= 0 }); signed >= 0 {
 		passed = append(passed, signingSecret(source, a.items[signed].Secret))
 	}
+
 	basic, _ := providers.BasicAuth(r.Header)
 	for _, key := range source.AccessKeys {
 		one, err := newAccess(&inbox.Source{AccessKeys: []inbox.AccessKey{key}})

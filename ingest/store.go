@@ -14,6 +14,7 @@ func (s *Server) store(
 	w http.ResponseWriter, r *http.Request, a *arrival, snapshot *inbox.Snapshot,
 ) (*submission, error) {
 	submitted, err := s.prepare(a, snapshot)
+
 	spooled := false
 	if _, isTest := untraced(w).(*testAnswer); s.cfg.Spool != nil && !isTest {
 		spooled, err = s.commitOrSpool(r, a, submitted, err)
@@ -24,6 +25,7 @@ func (s *Server) store(
 		}
 		err = s.commit(r, a, submitted, limit)
 	}
+
 	if err != nil || spooled {
 		a.trace.endCommit(nil, err)
 		return nil, err
@@ -48,6 +50,7 @@ func (a *arrival) submission() *submission {
 func (s *Server) commit(r *http.Request, a *arrival, submitted *submission, limit time.Duration) error {
 	timeout := time.NewTimer(limit) // a timer costs a tenth of a context with a deadline
 	defer timeout.Stop()
+
 	_, err := s.committer.submit(submitted, timeout.C)
 	if errors.Is(err, errCommitTimeout) {
 		if s.cfg.Spool == nil || !s.committer.withdraw(submitted) {
@@ -56,6 +59,7 @@ func (s *Server) commit(r *http.Request, a *arrival, submitted *submission, limi
 		}
 		return err
 	}
+
 	if err == nil {
 		describeRequest := func(int) (inbox.Quarantined, int, error) {
 			kept := describe(a.in, a.request, clientAddress(r, s.cfg.TrustedProxies), inbox.DifferentBody)
@@ -65,6 +69,7 @@ func (s *Server) commit(r *http.Request, a *arrival, submitted *submission, limi
 		}
 		err = s.keepDifferentBodies(r.Context(), submitted, a.in.traffic, timeout.C, describeRequest)
 	}
+
 	if err != nil && len(submitted.stored) > 0 {
 		s.count(submitted, a.in.traffic)
 	}

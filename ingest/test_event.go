@@ -40,10 +40,12 @@ func (s *Server) Send(ctx context.Context, source string, event inbox.TestEvent)
 	if !in.source.Enabled {
 		return inbox.Tested{}, &inbox.ConflictError{Detail: "The source is disabled: its requests are answered 404."}
 	}
+
 	in, err := in.withFakeSecrets()
 	if err != nil {
 		return inbox.Tested{}, fmt.Errorf("create a test event: %w", err)
 	}
+
 	token := saved.Unquoted(in.source.PathToken().Reveal())
 	sample := &providers.Request{Method: http.MethodPost, Path: inbox.SourcePath(source), Header: http.Header{}}
 	if token != "" {
@@ -57,6 +59,7 @@ func (s *Server) Send(ctx context.Context, source string, event inbox.TestEvent)
 			return inbox.Tested{}, &inbox.ConflictError{Detail: "The test event can't be made: " + err.Error() + "."}
 		}
 	}
+
 	request, err := sampleRequest(ctx, in.source, sample)
 	if err != nil {
 		return inbox.Tested{}, err
@@ -64,9 +67,11 @@ func (s *Server) Send(ctx context.Context, source string, event inbox.TestEvent)
 	route := chi.NewRouteContext()
 	route.URLParams.Add("source", source)
 	route.URLParams.Add("token", token)
+
 	answer := &testAnswer{standIn: in, header: http.Header{}}
 	s.ServeHTTP(answer, request.WithContext(context.WithValue(ctx, chi.RouteCtxKey, route)))
 	tested := answer.tested()
+
 	if in.verifier != nil && tested.RefusedFor != tooManyItems {
 		items, _ := in.verifier.Verify(sample) // Sign has already verified the sample
 		for _, item := range items {
@@ -86,12 +91,14 @@ func sampleRequest(ctx context.Context, source *inbox.Source, sample *providers.
 	if err != nil {
 		return nil, fmt.Errorf("create a test event: %w", err)
 	}
+
 	r.Header = sample.Header
 	r.Header.Set("User-Agent", inbox.TestUserAgent)
 	if username, password := source.BasicAuth(); username != "" {
 		shown := base64.StdEncoding.EncodeToString([]byte(username + ":" + password.Reveal()))
 		r.Header.Set("Authorization", "Basic "+shown)
 	}
+
 	from := netip.IPv6Loopback()
 	if len(source.Networks) > 0 {
 		from = source.Networks[0].Addr()

@@ -13,10 +13,12 @@ import (
 func (in *ingress) withFakeSecrets() (*ingress, error) {
 	standIn, source := *in, *in.source
 	standIn.source = &source
+
 	source.AccessKeys = slices.Clone(source.AccessKeys)
 	for i := range source.AccessKeys {
 		source.AccessKeys[i].Secret = inbox.Secret(rand.Text())
 	}
+
 	if in.verifier == nil {
 		return &standIn, nil
 	}

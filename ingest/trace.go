@@ -17,6 +17,7 @@ import (
 // that any instance can continue the trace. Call it before the messages are routed.
 func (s *Server) startCommit(receipt trace.Span, messages []inbox.Message) trace.Span {
 	traceparent := spans.Traceparent(receipt)
+
 	var plain, noted inbox.Headers // cached, because most items of a request have the same headers
 	for i := range messages {
 		m := &messages[i]
@@ -26,6 +27,7 @@ func (s *Server) startCommit(receipt trace.Span, messages []inbox.Message) trace
 		}
 		m.Headers = noted
 	}
+
 	_, commit := s.cfg.Tracer.Start(trace.ContextWithSpan(context.Background(), receipt), "commit")
 	return commit
 }
@@ -70,6 +72,7 @@ func (s *Server) traceEvents(source *inbox.Source, events []inbox.Message) (all 
 	if s.cfg.Tracer == nil {
 		return nil
 	}
+
 	from := destinationOf(source)
 	for i := range events {
 		receipt := s.startFetched(source, from, spans.Sender(events[i].Headers.All()), len(events[i].Body))
@@ -83,6 +86,7 @@ func (s *Server) traceQueued(source *inbox.Source, batch []queued, messages []in
 	if s.cfg.Tracer == nil {
 		return nil
 	}
+
 	from := destinationOf(source)
 	for _, q := range batch {
 		n := len(q.messages)
@@ -98,6 +102,7 @@ func (s *Server) traceUnreadable(source *inbox.Source, q queued, reason string) 
 	if s.cfg.Tracer == nil {
 		return
 	}
+
 	receipt := s.startFetched(source, destinationOf(source), senderOf(q.request.Header), len(q.request.Body))
 	receipt.SetAttributes(refusalKey.String(reason))
 	spans.Fail(receipt, reason)

@@ -73,6 +73,7 @@ func senderOf(header http.Header) trace.SpanContext {
 func (s *Server) serveTraced(w http.ResponseWriter, r *http.Request) {
 	t := &requestTrace{ResponseWriter: w, server: s, request: r, arrived: time.Now()}
 	s.ServeHTTP(t, r)
+
 	t.start(false)
 	if t.receipt.IsRecording() {
 		t.describe()
@@ -94,6 +95,7 @@ func (t *requestTrace) start(authentic bool) {
 	if t.receipt != nil {
 		return
 	}
+
 	ctx := context.Background()
 	sender := senderOf(t.request.Header)
 	if authentic {
@@ -103,6 +105,7 @@ func (t *requestTrace) start(authentic bool) {
 		}
 		ctx = spans.WithParent(ctx, sender, origin)
 	}
+
 	// The method is never the sender's own text: the router has refused unknown methods.
 	_, t.receipt = t.server.cfg.Tracer.Start(ctx, t.request.Method+" "+t.route(),
 		trace.WithSpanKind(trace.SpanKindServer), trace.WithTimestamp(t.arrived))
@@ -132,6 +135,7 @@ func (t *requestTrace) describe() {
 	if strings.HasSuffix(route, "{token}") {
 		path += "/" + spans.Redacted
 	}
+
 	all := append(make([]attribute.KeyValue, 0, 10),
 		semconv.HTTPRequestMethodKey.String(r.Method), semconv.HTTPRoute(route), semconv.URLScheme(scheme),
 		semconv.URLPath(path), semconv.HTTPResponseStatusCode(status),
@@ -149,6 +153,7 @@ func (t *requestTrace) describe() {
 		all = append(all, refusalKey.String(t.refusal))
 	}
 	t.receipt.SetAttributes(all...)
+
 	if status >= http.StatusInternalServerError { // for a server's span, a 4xx is the client's error
 		spans.Fail(t.receipt, strconv.Itoa(status))
 	}

@@ -59,6 +59,7 @@ func (t *traffic) flush(ctx context.Context) error {
 		}
 	}
 	t.mu.Unlock()
+
 	if len(counts) == 0 || t.store == nil {
 		return nil
 	}

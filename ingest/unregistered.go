@@ -25,13 +25,16 @@ func (s *Server) unregistered(w http.ResponseWriter, r *http.Request, in *ingres
 		s.ServeHTTP(w, r)
 		return
 	}
+
 	if in != nil {
 		s.keepForDisabled(w, r, in)
 	}
+
 	if s.cfg.Snapshots.Current().Version == spool.CopyVersion && strings.HasPrefix(r.URL.Path, "/in/") {
 		s.fail(w, r, nil, "database_unavailable", inbox.ErrUnavailable) // the copy may be older than the source
 		return
 	}
+
 	reason := inbox.UnknownSource
 	if in != nil {
 		reason = inbox.SourceDisabled
@@ -63,6 +66,7 @@ func (s *Server) shownPath(parts []string) string {
 		shown   strings.Builder
 		end     = maxShownSegments
 	)
+
 	for i, part := range parts {
 		if i == end {
 			return shown.String() + "/" + inbox.HiddenPart
@@ -71,10 +75,12 @@ func (s *Server) shownPath(parts []string) string {
 		if err != nil {
 			text = part
 		}
+
 		registered := sources[strings.ToLower(text)] != nil
 		if registered || (i > 0 && strings.EqualFold(parts[i-1], "in")) {
 			end = i + 1
 		}
+
 		shown.WriteByte('/')
 		if registered || !mayBeToken(text, sources) {
 			shown.WriteString(url.PathEscape(text))
@@ -82,6 +88,7 @@ func (s *Server) shownPath(parts []string) string {
 			shown.WriteString(inbox.HiddenPart)
 		}
 	}
+
 	if shown.Len() == 0 {
 		return "/"
 	}
@@ -103,6 +110,7 @@ func mayBeToken(part string, sources map[string]*ingress) bool {
 	if len(part) > maxName || !words.MatchString(part) {
 		return true
 	}
+
 	hash := sha256.Sum256([]byte(part))
 	for name, in := range sources {
 		if len(in.access.tokens) == 0 {

@@ -69,12 +69,14 @@ func (s *pathCounter) count(request pathCount) {
 	request.first = time.Now()
 	request.last = request.first
 	request.network = networkOf(request.client)
+
 	if len(request.userAgent) > maxAgent {
 		request.userAgent = request.userAgent[:maxAgent]
 	}
 	// Copy the strings, because a substring would keep the request's whole text in memory.
 	request.userAgent = strings.Clone(strings.ToValidUTF8(request.userAgent, "\uFFFD"))
 	request.method = strings.Clone(request.method)
+
 	s.add(&request)
 }
 
@@ -90,6 +92,7 @@ func networkOf(client netip.Addr) string {
 func (s *pathCounter) add(added *pathCount) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	known := s.waiting[added.pathReason]
 	if known == nil {
 		added.clientPaths = s.clients[added.network]
@@ -103,13 +106,16 @@ func (s *pathCounter) add(added *pathCount) {
 		}
 		return
 	}
+
 	sum := *known
 	if added.last.After(known.last) {
 		sum = *added
 	}
+
 	// The path stays charged to its first network.
 	sum.network = known.network
 	sum.clientPaths = known.clientPaths
+
 	sum.requests = known.requests + added.requests
 	sum.webhook = known.webhook || added.webhook
 	sum.first = known.first
@@ -125,6 +131,7 @@ func (s *pathCounter) makeRoom(added *pathCount) bool {
 	if !crowded && len(s.waiting) < maxPaths {
 		return true
 	}
+
 	var out *pathCount
 	for _, known := range s.waiting {
 		if crowded && known.clientPaths != added.clientPaths {
@@ -137,6 +144,7 @@ func (s *pathCounter) makeRoom(added *pathCount) bool {
 	if !out.evictsBefore(added) {
 		return false
 	}
+
 	delete(s.waiting, out.pathReason)
 	*out.clientPaths--
 	if *out.clientPaths == 0 {
@@ -161,9 +169,11 @@ func (s *pathCounter) flush(ctx context.Context) error {
 	clear(s.waiting)
 	clear(s.clients)
 	s.mu.Unlock()
+
 	if len(waiting) == 0 {
 		return nil
 	}
+
 	sources := s.snapshots.Current().Sources
 	paths := make([]inbox.UnregisteredPath, len(waiting))
 	for i, w := range waiting {
@@ -184,6 +194,7 @@ func (s *pathCounter) flush(ctx context.Context) error {
 	slices.SortFunc(paths, func(a, b inbox.UnregisteredPath) int {
 		return cmp.Or(cmp.Compare(b.Likelihood, a.Likelihood), strings.Compare(a.Path, b.Path))
 	})
+
 	s.logNew(paths)
 	if s.store == nil {
 		return nil
@@ -203,6 +214,7 @@ func (s *pathCounter) logNew(paths []inbox.UnregisteredPath) {
 	if len(s.logged) > maxLogged {
 		clear(s.logged)
 	}
+
 	for _, p := range paths {
 		key := pathReason{p.Path, p.Reason}
 		if p.Likelihood == 0 || s.logged[key] {
