@@ -186,7 +186,9 @@ func (a *alertAttempt) latest(
 // processor's context, and limited is derived from it.
 func (a *alertAttempt) post(ctx, limited context.Context, body []byte) error {
 	p, h, r, cfg := a.prepared, a.handler, &a.result, &a.target.cfg
-	r.ResponseStatus, r.ResponseBody = 0, nil // of the previous request
+	// Clear the response to the previous request.
+	r.ResponseStatus = 0
+	r.ResponseBody = nil
 	token, authorization, err := p.authorize(limited)
 	if err != nil {
 		p.auth.tokens.failed(ctx, err, h.Timeout, r)

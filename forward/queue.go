@@ -87,7 +87,8 @@ func (t *queueTarget) open(h *inbox.Handler) (*queueWriter, error) {
 		return nil, err
 	}
 	// Attempts may still be using the previous writer, so leave it to its idle timer to close it.
-	t.writers[h.ID], w.idle = w, time.AfterFunc(writerIdleTimeout, func() { t.drop(h.ID, w) })
+	t.writers[h.ID] = w
+	w.idle = time.AfterFunc(writerIdleTimeout, func() { t.drop(h.ID, w) })
 	return w, nil
 }
 

@@ -20,6 +20,8 @@ func route(req *http.Request, h *inbox.Handler, messageType string) (signedURL s
 		return "", cmp.Or(err, errURL)
 	}
 	target := *req.URL // all attempts share the original
-	target.Path, target.RawPath, req.URL = filled.Path, filled.RawPath, &target
+	target.Path = filled.Path
+	target.RawPath = filled.RawPath
+	req.URL = &target
 	return messagetype.FillURL(h.SignedURL, messageType)
 }
