@@ -55,10 +55,12 @@ func (t *alertTarget) check(h *inbox.Handler) error {
 func (t *alertTarget) serves(h *inbox.Handler) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	asked, ok := t.cooldowns[h.ID]
 	if ok && asked.url == h.URL && t.cfg.Clock().Before(asked.until) {
 		return false
 	}
+
 	delete(t.cooldowns, h.ID)
 	return true
 }
@@ -80,13 +82,15 @@ func (t *alertTarget) forward(
 	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
 ) inbox.Result {
 	// The handler may still have deliveries from before it got its format. Their payloads don't belong in a chat.
+	fromOtherSource := source != "" && source != inbox.OwnSource
 	var n alert.Notice
-	if (source != "" && source != inbox.OwnSource) || json.Unmarshal(m.Body, &n) != nil || n.ID != m.MessageID {
+	if fromOtherSource || json.Unmarshal(m.Body, &n) != nil || n.ID != m.MessageID {
 		return inbox.Result{
 			Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassRequest,
 			Error: "not sent: the message is not a notice, and a handler with a format receives only notices",
 		}
 	}
+
 	if !t.serves(h) {
 		return inbox.Result{Claim: c, Verdict: inbox.VerdictRelease}
 	}
@@ -97,6 +101,7 @@ func (t *alertTarget) send(ctx context.Context, h *inbox.Handler, c inbox.Claim,
 	started := time.Now()
 	limited, cancel := context.WithTimeoutCause(ctx, h.Timeout, errTimeout)
 	defer cancel()
+
 	a := &alertAttempt{target: t, handler: h, result: inbox.Result{Claim: c, Verdict: inbox.VerdictRetry}}
 	r := &a.result
 	err := a.prepare()
@@ -109,6 +114,7 @@ func (t *alertTarget) send(ctx context.Context, h *inbox.Handler, c inbox.Claim,
 			Post: func(body []byte) error { return a.post(ctx, limited, body) },
 		})
 	}
+
 	switch {
 	case err == nil:
 		r.Verdict = inbox.VerdictDone
@@ -116,6 +122,7 @@ func (t *alertTarget) send(ctx context.Context, h *inbox.Handler, c inbox.Claim,
 		r.Class = inbox.ClassRequest
 		r.Error = err.Error()
 	}
+
 	if r.Verdict == inbox.VerdictRetry && r.Delay == 0 {
 		r.Delay = h.Backoff.Jittered(c.RetryCount)
 	}
@@ -161,6 +168,7 @@ func (a *alertAttempt) latest(
 	if cfg.Notices == nil || subject == alert.DatabaseIncident || strings.HasPrefix(subject, alert.HoldIncident) {
 		return nil, nil
 	}
+
 	// Incidents isn't checked: if it has changed, the notices from before the change must still end in their last state.
 	types = slices.DeleteFunc(slices.Clone(types), func(t string) bool {
 		return !slices.ContainsFunc(a.handler.MessageTypes, func(glob string) bool { return inbox.Match(glob, t) })
@@ -174,6 +182,7 @@ func (a *alertAttempt) latest(
 	if m == nil {
 		return nil, nil
 	}
+
 	n := own
 	n.ID = m.MessageID
 	n.Type = m.MessageType
@@ -186,31 +195,37 @@ func (a *alertAttempt) latest(
 // processor's context, and limited is derived from it.
 func (a *alertAttempt) post(ctx, limited context.Context, body []byte) error {
 	p, h, r, cfg := a.prepared, a.handler, &a.result, &a.target.cfg
+
 	// Clear the response to the previous request.
 	r.ResponseStatus = 0
 	r.ResponseBody = nil
+
 	token, authorization, err := p.authorize(limited)
 	if err != nil {
 		p.auth.tokens.failed(ctx, err, h.Timeout, r)
 		return errInResult
 	}
+
 	x := &progress{}
 	req := p.request.WithContext(httptrace.WithClientTrace(limited, x.trace(p.request.URL.Scheme)))
 	req.URL = a.webhook.URL
 	req.Header = http.Header{"Content-Type": {"application/json"}, "User-Agent": {a.webhook.UserAgent(cfg.Version)}}
 	p.auth.apply(req.Header, authorization)
 	setBody(req, body)
+
 	resp, err := p.transport.RoundTrip(req)
 	if err != nil {
 		x.failed(ctx, limited, err, h.Timeout, r)
 		return errInResult
 	}
 	defer resp.Body.Close()
+
 	if firewall := challenger(resp); firewall != "" {
 		judgeChallenge(firewall, resp.StatusCode, r)
 		return errInResult
 	}
 	p.auth.tokens.answered(token, resp.StatusCode)
+
 	text := drain(resp, maxStoredAnswer)
 	answer := a.webhook.Judge(resp.StatusCode, resp.Header, text, cfg.Clock())
 	if answer.Wait > 0 {
@@ -220,6 +235,7 @@ func (a *alertAttempt) post(ctx, limited context.Context, body []byte) error {
 	if answer.Accepted() {
 		return nil // the body is omitted even for a ping: Discord's has the webhook's id
 	}
+
 	masks := auth{secrets: slices.Concat(a.webhook.Secrets, p.auth.secrets)}
 	r.ResponseBody = masks.mask(text, token)
 	a.refused(answer)
@@ -233,6 +249,7 @@ func (a *alertAttempt) refused(answer alert.Answer) {
 	if answer.Advice != "" {
 		r.Error += ": " + answer.Advice
 	}
+
 	switch {
 	case answer.Limited():
 		r.Delay = answer.Wait

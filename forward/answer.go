@@ -28,9 +28,11 @@ func (t *httpTarget) judge(
 		}
 		return p.auth.mask(text, token)
 	}
+
 	r.ResponseStatus = resp.StatusCode
 	newToken := p.auth.tokens.answered(token, resp.StatusCode)
 	done := accepts(resp) && wrong == nil
+
 	keep := maxStoredAnswer + maskMargin
 	if done && r.Message != pingMessage && !h.KeepAnswers {
 		keep = 0
@@ -40,6 +42,7 @@ func (t *httpTarget) judge(
 		r.Verdict = inbox.VerdictDone
 		return
 	}
+
 	now := t.cfg.Clock()
 	var asked time.Duration // with Retry-After
 	if wrong != nil {
@@ -50,18 +53,21 @@ func (t *httpTarget) judge(
 	if to := redirectTarget(resp); to != "" {
 		r.Error = inbox.ErrorText(r.Error + "; its Location is " + string(mask([]byte(to))) + httpsAdvice(h, to))
 	}
+
 	at, err := time.Parse(time.RFC3339, resp.Header.Get("Inbox-Retry-At"))
 	if err == nil && r.Verdict == inbox.VerdictRetry && at.After(now) {
 		r.Delay = min(at.Sub(now), inbox.MaxRetryAfter)
 		r.AskedFor = r.Delay
 		asked = 0
 	}
+
 	if reason := resp.Header.Get("Inbox-Reason"); reason != "" {
 		r.Error = inbox.ErrorText(r.Error + ": " + string(mask([]byte(reason))))
 	}
 	if asked > 0 {
 		r.Error += askedWait(h, r, asked)
 	}
+
 	if newToken {
 		r.Verdict = inbox.VerdictRetry // even if 401 is a permanent status: the token may be the only problem
 		r.Error += "; the next attempt gets a new token"
@@ -79,6 +85,7 @@ func accepts(resp *http.Response) bool {
 func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox.Result) (asked time.Duration) {
 	r.Class = inbox.ClassStatus
 	r.Error = "answered " + strconv.Itoa(resp.StatusCode)
+
 	switch resultHeader := resp.Header.Get("Inbox-Result"); resultHeader {
 	case "":
 	case "permanent":
@@ -93,6 +100,7 @@ func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox
 		r.Error += " with an inbox-result other than done, retry and permanent"
 		return 0
 	}
+
 	if resp.StatusCode >= 300 && resp.StatusCode <= 399 {
 		r.Class = inbox.ClassRedirect
 		r.Error += "; redirects are not followed"
@@ -102,6 +110,7 @@ func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox
 		return 0
 	}
 	r.Gone = resp.StatusCode == http.StatusGone
+
 	if resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable {
 		asked = retryAfter(resp.Header.Get("Retry-After"), now)
 	}
@@ -120,6 +129,7 @@ func askedWait(h *inbox.Handler, r *inbox.Result, asked time.Duration) string {
 		wait = "over " + h.Backoff.Cap.String()
 	}
 	text := "; its Retry-After asks for " + wait
+
 	isRateLimit := r.ResponseStatus == http.StatusTooManyRequests // sending now would only meet the limit again
 	if isRateLimit || r.Message == pingMessage {
 		return text
@@ -143,6 +153,7 @@ func retryAfter(value string, now time.Time) time.Duration {
 		}
 		return time.Duration(seconds) * time.Second
 	}
+
 	at, err := http.ParseTime(value)
 	if err != nil {
 		return 0
@@ -157,6 +168,7 @@ func drain(resp *http.Response, keep int) []byte {
 		// After a 101 the body is the connection itself, and reading it would ignore the context.
 		return nil
 	}
+
 	if resp.ContentLength > 0 {
 		keep = int(min(int64(keep), resp.ContentLength))
 	}
@@ -169,6 +181,7 @@ func drain(resp *http.Response, keep int) []byte {
 			return kept
 		}
 	}
+
 	_, _ = io.CopyN(io.Discard, resp.Body, drainLimit)
 	return kept
 }

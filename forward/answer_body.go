@@ -60,15 +60,18 @@ func checkAnswer(
 	if len(rules) == 0 || resp.StatusCode != http.StatusOK || resp.Header.Get("Inbox-Result") != "" {
 		return nil, nil
 	}
+
 	coding := strings.ToLower(resp.Header.Get(headerContentEncoding))
 	raw, err := readAnswer(resp.Body, shortenTimeout, func(part []byte) (bool, int) {
 		unpacked := decompress(part, coding)
 		return rules.Judge(sent, nil) != nil && rules.Judge(sent, withoutByteOrderMarks(unpacked)) == nil, len(unpacked)
 	})
+
 	unpacked := decompress(raw, coding)
 	text := withoutByteOrderMarks(unpacked)
 	resp.Body = io.NopCloser(bytes.NewReader(text))
 	resp.ContentLength = int64(len(text))
+
 	wrong := rules.Judge(sent, text)
 	switch {
 	case wrong == nil:
@@ -90,6 +93,7 @@ func readAnswer(body io.Reader, shortenTimeout func(), judge partJudge) ([]byte,
 	body = io.LimitReader(body, maxCheckedAnswer)
 	var raw arrivingAnswer
 	part := make([]byte, maxJudgedAtOnce)
+
 	for judged := 0; judged < maxJudgedAtOnce; {
 		n, err := body.Read(part)
 		_, _ = raw.Write(part[:n])
@@ -98,6 +102,7 @@ func readAnswer(body io.Reader, shortenTimeout func(), judge partJudge) ([]byte,
 		} else if err != nil {
 			return raw.arrived(), err
 		}
+
 		suffices, size := judge(raw.arrived())
 		if suffices {
 			shortenTimeout()
@@ -106,6 +111,7 @@ func readAnswer(body io.Reader, shortenTimeout func(), judge partJudge) ([]byte,
 		}
 		judged += max(size, leastJudged)
 	}
+
 	var (
 		watcher  sync.WaitGroup
 		sufficed bool
@@ -118,6 +124,7 @@ func readAnswer(body io.Reader, shortenTimeout func(), judge partJudge) ([]byte,
 			shortenTimeout()
 		}
 	})
+
 	_, err := io.CopyBuffer(&raw, body, part)
 	close(ended)
 	watcher.Wait()
@@ -155,6 +162,7 @@ func (a *arrivingAnswer) awaitSuccess(judge partJudge, judged int, ended <-chan 
 			return false
 		case <-time.After(judgePause * time.Duration(1+judged/bytesPerPause)):
 		}
+
 		if part := a.arrived(); len(part) > judged {
 			if suffices, _ := judge(part); suffices {
 				return true
@@ -172,6 +180,7 @@ func decompress(body []byte, coding string) []byte {
 	if err != nil {
 		from, err = zlib.NewReader(bytes.NewReader(body))
 	}
+
 	if err != nil && coding == "zstd" {
 		var d *zstd.Decoder
 		d, err = zstd.NewReader(bytes.NewReader(body),
@@ -182,6 +191,7 @@ func decompress(body []byte, coding string) []byte {
 		defer d.Close()
 		from = d
 	}
+
 	bare := err != nil // some servers send deflate without zlib's header (RFC 9110 section 8.4.1.2)
 	if bare {
 		if coding != "deflate" {
@@ -189,6 +199,7 @@ func decompress(body []byte, coding string) []byte {
 		}
 		from = flate.NewReader(bytes.NewReader(body))
 	}
+
 	text, err := io.ReadAll(io.LimitReader(from, maxCheckedAnswer))
 	if err != nil && (bare || len(text) == 0) {
 		return body
@@ -212,6 +223,7 @@ func judgeWrongAnswer(h *inbox.Handler, wrong *resign.WrongAnswer, mask func([]b
 	} else {
 		text += "; the provider expects " + wrong.Expected
 	}
+
 	r.Class = inbox.ClassStatus
 	r.Error = inbox.ErrorText(text)
 	if slices.Contains(h.PermanentStatuses, http.StatusInternalServerError) {

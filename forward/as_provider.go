@@ -17,6 +17,7 @@ func (t *httpTarget) asProvider(
 	if t.cfg.AsProvider == nil {
 		return nil, errors.New("this program can't sign as a provider")
 	}
+
 	own := req.Header.Get(headerWebhookSignature)
 	attempt := asprovider.Attempt{
 		Handler: h, URL: req.URL, Host: req.Host, SignedURL: signedURL, Header: req.Header, Retry: c.RetryCount,
@@ -30,6 +31,7 @@ func (t *httpTarget) asProvider(
 	if err != nil {
 		return nil, err
 	}
+
 	req.URL = out.Target(*req.URL)
 	if req.Header.Get(headerWebhookSignature) == own && !bytes.Equal(out.Body, m.Body) {
 		head := req.Header.Get(headerWebhookID) + "." + req.Header.Get(headerWebhookTimestamp) + "."
@@ -40,8 +42,10 @@ func (t *httpTarget) asProvider(
 
 // explainUnsigned adds to the error of a refused request why it had no new signature.
 func explainUnsigned(r *inbox.Result, out *asprovider.Request) {
-	refused := r.ResponseStatus == http.StatusBadRequest || r.ResponseStatus == http.StatusUnauthorized ||
-		r.ResponseStatus == http.StatusForbidden || (out.Withheld && r.ResponseStatus != 0)
+	hasRefusalStatus := r.ResponseStatus == http.StatusBadRequest || r.ResponseStatus == http.StatusUnauthorized ||
+		r.ResponseStatus == http.StatusForbidden
+	answered := r.ResponseStatus != 0
+	refused := hasRefusalStatus || (out.Withheld && answered)
 	if out.Unsigned != "" && refused && r.Verdict != inbox.VerdictDone {
 		r.Error = inbox.ErrorText(r.Error + "; inboxd didn't sign as the provider, because " + out.Unsigned)
 	}

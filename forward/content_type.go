@@ -13,11 +13,12 @@ import (
 // application/json. A bare number or string gets no type, because it could be plain text. An empty body gets no type.
 func setContentType(header http.Header, h *inbox.Handler, body []byte) {
 	start := bytes.TrimLeft(body, " \t\r\n")
+	opensObjectOrArray := len(start) > 0 && (start[0] == '{' || start[0] == '[')
 	switch {
 	case len(body) == 0:
 	case h.DefaultContentType != "":
 		header.Set("Content-Type", h.DefaultContentType)
-	case len(start) > 0 && (start[0] == '{' || start[0] == '[') && json.Valid(start):
+	case opensObjectOrArray && json.Valid(start):
 		header.Set("Content-Type", "application/json")
 	}
 }

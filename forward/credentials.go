@@ -37,6 +37,7 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 	if c.Empty() {
 		return s, nil
 	}
+
 	kinds := 0
 	seen := map[string]bool{}
 	for i, h := range c.Headers {
@@ -45,7 +46,7 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 		switch {
 		case !validName(h.Name):
 			return s, &inbox.InvalidError{Field: field + ".name", Detail: "is not a valid header name"}
-		case (isReserved(name) && name != "Host") || looksReserved(name) || strings.HasPrefix(name, "Webhook-"):
+		case isReservedInCredentials(name):
 			return s, &inbox.InvalidError{
 				Field:  field + ".name",
 				Detail: "is a header that inboxd or the connection sets itself",
@@ -57,6 +58,7 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 			return s, err
 		}
 		seen[name] = true
+
 		if name == "Host" {
 			s.host = h.Value.Reveal()
 			if !httpguts.ValidHostHeader(s.host) {
@@ -64,6 +66,7 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 			}
 			continue
 		}
+
 		if name == "Authorization" {
 			kinds++
 		}
@@ -73,6 +76,7 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 			s.secrets = append(s.secrets, rest) // the key without its scheme, as in "ApiKey <key>"
 		}
 	}
+
 	if c.Bearer != "" {
 		kinds++
 		if err := checkValue("credentials.bearer", c.Bearer); err != nil {
@@ -81,6 +85,7 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 		s.authorization = "Bearer " + c.Bearer.Reveal()
 		s.secrets = append(s.secrets, c.Bearer.Reveal())
 	}
+
 	if c.Basic != nil {
 		kinds++
 		// RFC 7617 section 2: the first colon ends the username.
@@ -94,6 +99,7 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 		s.authorization = "Basic " + encoded
 		s.secrets = append(s.secrets, encoded, c.Basic.Password.Reveal())
 	}
+
 	if c.OAuth2 != nil {
 		kinds++
 		if s.tokens, err = newTokenSource(c.OAuth2); err != nil {
@@ -101,12 +107,14 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 		}
 		s.secrets = append(s.secrets, c.OAuth2.ClientSecret.Reveal())
 	}
+
 	if kinds > 1 {
 		return s, &inbox.InvalidError{
 			Field:  "credentials",
 			Detail: "must have at most one of bearer, basic, oauth2 and an Authorization header",
 		}
 	}
+
 	if c.TLS != nil {
 		if scheme != "https" {
 			return s, &inbox.InvalidError{Field: "credentials.tls", Detail: "requires an https URL"}
@@ -116,6 +124,12 @@ func newAuth(c *inbox.Credentials, scheme string) (s auth, err error) {
 		}
 	}
 	return s, nil
+}
+
+// isReservedInCredentials reports whether a handler's credentials must not set a header. They may set Host.
+func isReservedInCredentials(name string) bool {
+	reserved := isReserved(name) && name != "Host"
+	return reserved || looksReserved(name) || strings.HasPrefix(name, "Webhook-")
 }
 
 func checkValue(field string, value inbox.Secret) error {
@@ -134,10 +148,12 @@ func Certificate(c *inbox.TLSCredential) *x509.Certificate {
 	if c == nil {
 		return nil
 	}
+
 	block, _ := pem.Decode([]byte(c.Certificate.Reveal()))
 	if block == nil {
 		return nil
 	}
+
 	leaf, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {
 		return nil

@@ -21,6 +21,7 @@ func (f *headerBuilder) addEncoding(value string) {
 	codings := slices.DeleteFunc(slices.Clone(words), func(word string) bool {
 		return !slices.Contains(contentCodings, strings.ToLower(word))
 	})
+
 	if len(codings) == len(words) {
 		f.add(headerContentEncoding, value)
 		return

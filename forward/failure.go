@@ -68,6 +68,7 @@ func (x *progress) explain(err error) (inbox.Class, string) {
 	if class, text, ok := explainDial(err); ok {
 		return class, text
 	}
+
 	if failed := x.handshake.Load(); failed != nil {
 		op, network := errors.AsType[*net.OpError](*failed)
 		if network && strings.HasSuffix(op.Op, " error") {
@@ -77,11 +78,13 @@ func (x *progress) explain(err error) (inbox.Class, string) {
 		if timeout, ok := errors.AsType[net.Error](*failed); ok && timeout.Timeout() {
 			network = true
 		}
+
 		if !network && !errors.Is(*failed, io.EOF) && !errors.Is(*failed, io.ErrUnexpectedEOF) {
 			return inbox.ClassTLS, (*failed).Error()
 		}
 		return inbox.ClassConnection, "the connection broke during the TLS handshake"
 	}
+
 	if class, text, ok := explainNetwork(err); ok {
 		return class, text
 	}

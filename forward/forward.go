@@ -91,6 +91,7 @@ func New(cfg Config) *Forwarder {
 	if cfg.Installation == nil {
 		cfg.Installation = func() string { return "" }
 	}
+
 	overHTTP := newHTTPTarget(cfg)
 	f := &Forwarder{http: overHTTP, queues: make(map[string]*queueTarget), targets: [handlerkind.Count]target{
 		handlerkind.HTTP:     overHTTP,
@@ -99,6 +100,7 @@ func New(cfg Config) *Forwarder {
 		handlerkind.Pull:     pullTarget{},
 		handlerkind.Alert:    &alertTarget{cfg: cfg, http: overHTTP, cooldowns: make(map[int64]cooldown)},
 	}}
+
 	for scheme, driver := range cfg.Queues {
 		f.queues[scheme] = &queueTarget{
 			cfg: cfg, driver: driver, http: overHTTP, writers: make(map[int64]*queueWriter),

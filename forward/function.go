@@ -42,15 +42,18 @@ func (t *functionTarget) forward(
 	if function == nil || ctx.Err() != nil {
 		return inbox.Result{Claim: c, Verdict: inbox.VerdictRelease}
 	}
+
 	started := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, h.Timeout)
 	defer cancel()
+
 	result := inbox.Result{Claim: c, Verdict: inbox.VerdictDone, InOrder: h.InOrder(m)}
 	err := t.call(ctx, function, source, result, m)
 	result.Duration = time.Since(started)
 	if err == nil {
 		return result
 	}
+
 	result.Verdict = inbox.VerdictRetry
 	result.Class = inbox.ClassFunction
 	result.Error = err.Error()
@@ -59,6 +62,7 @@ func (t *functionTarget) forward(
 		result.Delay = min(again.After, inbox.MaxRetryAfter)
 		result.AskedFor = result.Delay
 	}
+
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		result.Class = inbox.ClassTimeout
 	}
@@ -80,6 +84,7 @@ func (t *functionTarget) call(
 			err = errors.New("the function panicked; see the log for the stack trace")
 		}
 	}()
+
 	if err := function(ctx, source, done, m); err != nil {
 		return fmt.Errorf("the function: %w", err)
 	}

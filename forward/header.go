@@ -81,10 +81,12 @@ func (f *headerBuilder) add(name, value string) {
 	if !validValue(value) {
 		return
 	}
+
 	if old, ok := f.header[name]; ok {
 		f.header[name] = append(old, value)
 		return
 	}
+
 	f.values = append(f.values, value)
 	n := len(f.values)
 	f.header[name] = f.values[n-1 : n : n]
@@ -129,17 +131,20 @@ func (p *prepared) header(userAgent, source string, c inbox.Claim, m *inbox.Mess
 	f.add(headerFence, text[attempt:fence])
 	f.add(headerReplay, text[fence:replay])
 	f.add(headerTraceparent, text[replay:])
+
 	if kept {
 		for _, value := range tracestate {
 			f.add(headerTracestate, value)
 		}
 	}
+
 	if c.Message == pingMessage {
 		f.add(headerTest, "1")
 	}
 	if c.LateAfter != 0 {
 		f.add(headerLate, webhookid.Format(c.Installation, c.LateAfter))
 	}
+
 	fetchedFrom, _ := m.Headers.Fetched()
 	f.addNonEmpty(headerFetched, fetchedFrom)
 	f.addNonEmpty(headerSource, source)
@@ -167,6 +172,7 @@ func (f *headerBuilder) addProvider(headers inbox.Headers) (traceparent, tracest
 	for name, value := range headers.All() {
 		name = textproto.CanonicalMIMEHeaderKey(inbox.HTTPHeaderName(name))
 		value = inbox.HTTPHeaderValue(value)
+
 		switch name {
 		case headerContentEncoding:
 			f.addEncoding(value)
@@ -181,6 +187,7 @@ func (f *headerBuilder) addProvider(headers inbox.Headers) (traceparent, tracest
 			tracestate = append(tracestate, value)
 			continue
 		}
+
 		if looksReserved(name) || inbox.IsDroppedHeader(name) { // older stored messages may have such headers
 			continue
 		}
@@ -193,11 +200,13 @@ func (f *headerBuilder) addProvider(headers inbox.Headers) (traceparent, tracest
 			f.add(name, value)
 		}
 	}
+
 	f.addNonEmpty(headerPath, headers.Path())
 	f.addNonEmpty(headerQuery, headers.Query())
 	if headers.IsTombstone() {
 		f.add(headerTombstone, "1")
 	}
+
 	// RFC 9110 section 7.6.1: headers that are listed in Connection are hop-by-hop and must not be forwarded.
 	for _, name := range connection {
 		delete(f.header, textproto.CanonicalMIMEHeaderKey(strings.Trim(name, " \t")))
@@ -208,9 +217,7 @@ func (f *headerBuilder) addProvider(headers inbox.Headers) (traceparent, tracest
 // looksReserved reports whether a header name would be mistaken for a reserved name by a handler behind CGI, WSGI or a
 // similar interface. There, Inbox_Fence and Inbox-Fence both become HTTP_INBOX_FENCE.
 func looksReserved(name string) bool {
-	odd := func(r rune) bool {
-		return r != '-' && (r < '0' || r > '9') && (r < 'A' || r > 'Z') && (r < 'a' || r > 'z')
-	}
+	odd := func(r rune) bool { return r != '-' && !isAlphanumeric(r) }
 	if !strings.ContainsFunc(name, odd) {
 		return false
 	}
@@ -220,6 +227,14 @@ func looksReserved(name string) bool {
 		}
 		return r
 	}, name)))
+}
+
+// isAlphanumeric reports whether r is an ASCII letter or digit.
+func isAlphanumeric(r rune) bool {
+	isDigit := '0' <= r && r <= '9'
+	isUpper := 'A' <= r && r <= 'Z'
+	isLower := 'a' <= r && r <= 'z'
+	return isDigit || isUpper || isLower
 }
 
 // appendTraceparent appends a W3C traceparent (https://www.w3.org/TR/trace-context/#traceparent-header) with a new
@@ -232,6 +247,7 @@ func appendTraceparent(dst []byte, received []string) (_ []byte, kept bool) {
 		// Set one bit, because an id of all zeros is invalid.
 		binary.BigEndian.PutUint64(random[i:], rand.Uint64()|1)
 	}
+
 	dst = append(dst, "00-"...)
 	flags := byte(1)
 	if len(received) == 1 && validTraceparent(received[0]) {
@@ -247,6 +263,7 @@ func appendTraceparent(dst []byte, received []string) (_ []byte, kept bool) {
 	} else {
 		dst = hex.AppendEncode(dst, random[8:])
 	}
+
 	dst = append(dst, '-')
 	dst = hex.AppendEncode(dst, random[:8])
 	return append(dst, '-', '0', '0'+flags), kept
@@ -256,15 +273,21 @@ func appendTraceparent(dst []byte, received []string) (_ []byte, kept bool) {
 // accepts a later version that starts with the same fields.
 func validTraceparent(s string) bool {
 	const length = len("00-") + 32 + len("-") + 16 + len("-00")
-	if len(s) < length || s[2] != '-' || s[35] != '-' || s[52] != '-' {
+	if len(s) < length {
 		return false
 	}
+	hasSeparators := s[2] == '-' && s[35] == '-' && s[52] == '-'
+	if !hasSeparators {
+		return false
+	}
+
 	version, trace, span, flags := s[:2], s[3:35], s[36:52], s[53:55]
 	for _, part := range []string{version, trace, span, flags} {
 		if strings.Trim(part, "0123456789abcdef") != "" {
 			return false
 		}
 	}
+
 	if version == "ff" || strings.Trim(trace, "0") == "" || strings.Trim(span, "0") == "" {
 		return false
 	}

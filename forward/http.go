@@ -98,6 +98,7 @@ func (t *httpTarget) newNetHTTP(own *tls.Config) *http.Transport {
 func (t *httpTarget) close() {
 	t.plain.CloseIdleConnections()
 	t.transport.CloseIdleConnections()
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, p := range t.prepared {
@@ -140,12 +141,14 @@ func (t *httpTarget) forward(
 ) inbox.Result {
 	started := time.Now()
 	r := inbox.Result{Claim: c, Verdict: inbox.VerdictRetry}
+
 	if p, err := t.prepare(h); err != nil {
 		r.Class = inbox.ClassRequest
 		r.Error = err.Error()
 	} else {
 		t.exchange(ctx, h, p, source, m, started, &r)
 	}
+
 	if r.Verdict == inbox.VerdictRetry && r.Delay == 0 { // unless the handler has asked for a specific delay
 		r.Delay = h.Backoff.Jittered(c.RetryCount)
 	}
@@ -173,6 +176,7 @@ func (t *httpTarget) exchange(
 		p.auth.tokens.failed(ctx, err, h.Timeout, r)
 		return
 	}
+
 	x := &progress{}
 	req := p.request.WithContext(httptrace.WithClientTrace(limited, x.trace(p.request.URL.Scheme)))
 	req.Header = p.header(t.userAgent, source, r.Claim, m, t.cfg.Clock())
@@ -180,6 +184,7 @@ func (t *httpTarget) exchange(
 	if m.ContentType == "" {
 		setContentType(req.Header, h, m.Body)
 	}
+
 	signedURL, err := route(req, h, m.MessageType)
 	if err != nil {
 		r.Verdict = inbox.VerdictPermanent
@@ -187,6 +192,7 @@ func (t *httpTarget) exchange(
 		r.Error = "not sent: " + err.Error()
 		return
 	}
+
 	out := &asprovider.Request{Request: resign.Request{Body: m.Body}}
 	var rules asprovider.AnswerRules
 	if h.AsProvider {
@@ -199,6 +205,7 @@ func (t *httpTarget) exchange(
 			return
 		}
 	}
+
 	p.auth.apply(req.Header, authorization)
 	setBody(req, out.Body)
 	upload := watchUpload(req, out.Body, &x.hooks)
@@ -209,10 +216,12 @@ func (t *httpTarget) exchange(
 		return
 	}
 	defer resp.Body.Close()
+
 	if firewall := challenger(resp); firewall != "" { // its page may quote the URL, and says nothing about the event
 		judgeChallenge(firewall, resp.StatusCode, r)
 		return
 	}
+
 	if accepts(resp) {
 		upload.await(limited, h.Timeout-time.Since(started))
 		if ctx.Err() != nil && !upload.complete() { // the handler may still be reading, and would lose the message
@@ -221,12 +230,14 @@ func (t *httpTarget) exchange(
 			return
 		}
 	}
+
 	shortenTimeout := func() { timer.Reset(min(bodyTimeout, h.Timeout-time.Since(started))) }
 	wrong, err := checkAnswer(rules, out, resp, shortenTimeout)
 	if err != nil {
 		x.failed(ctx, limited, err, h.Timeout, r)
 		return
 	}
+
 	shortenTimeout()
 	t.judge(h, p, token, out.Signatures, resp, wrong, r)
 	explainUnsigned(r, out)

@@ -16,6 +16,7 @@ func (f *Forwarder) ListenerHeader(source string, m *inbox.Message) http.Header 
 	if m.ContentType == "" {
 		setContentType(header, &inbox.Handler{}, m.Body)
 	}
+
 	header.Del(headerWebhookTimestamp)
 	header.Del(headerWebhookSignature)
 	omitLongQuery(header)

@@ -25,6 +25,7 @@ func (s *auth) mask(answer []byte, token string) []byte {
 	if token != "" {
 		secrets = append(slices.Clip(secrets), token)
 	}
+
 	for _, secret := range secrets {
 		if len(secret) >= minSecretLength {
 			answer = maskSecret(answer, secret)
@@ -43,6 +44,7 @@ func maskStart(answer []byte, mask func([]byte) []byte) []byte {
 	if len(answer) <= maxStoredAnswer {
 		return whole
 	}
+
 	start := mask(answer[:maxStoredAnswer])
 	for i := range min(len(start), len(whole)) {
 		if start[i] != whole[i] {
@@ -57,6 +59,7 @@ func maskSecret(answer []byte, secret string) []byte {
 	if bytes.IndexByte(answer, 0) < 0 { // in UTF-16, each ASCII character has one
 		return answer
 	}
+
 	for offset := range 2 { // an app may write the text after an odd number of other bytes
 		answer = maskUTF16(answer, secret, offset, binary.LittleEndian, "*\x00*\x00*\x00")
 		answer = maskUTF16(answer, secret, offset, binary.BigEndian, "\x00*\x00*\x00*")
@@ -79,12 +82,14 @@ func maskUTF16(answer []byte, secret string, offset int, order binary.ByteOrder,
 				size = 4
 			}
 		}
+
 		for text = utf8.AppendRune(text, r); len(origin) < len(text); {
 			origin = append(origin, at)
 		}
 		at += size
 	}
 	origin = append(origin, len(answer))
+
 	spans := findSecret(text, secret)
 	for i, s := range spans {
 		spans[i] = span{origin[s.from], origin[s.to]}
@@ -110,6 +115,7 @@ func replaceSpans(text []byte, spans []span, with []byte) []byte {
 	if len(spans) == 0 {
 		return text
 	}
+
 	var replaced []byte
 	rest := 0 // the start of what isn't copied yet
 	for _, s := range spans {
@@ -142,8 +148,8 @@ func matchByte(text []byte, b byte) (n int, cut bool) {
 	if len(text) == 0 {
 		return 0, true
 	}
-	letter := ('0' <= b && b <= '9') || ('A' <= b && b <= 'Z') || ('a' <= b && b <= 'z')
-	if !letter && strings.IndexByte(`\%&+`, text[0]) >= 0 {
+
+	if !isAlphanumeric(rune(b)) && strings.IndexByte(`\%&+`, text[0]) >= 0 {
 		for _, spelling := range []string{
 			`\` + string(rune(b)), fmt.Sprintf(`\u%04x`, b), fmt.Sprintf("%%%02x", b),
 			fmt.Sprintf("&#%d;", b), fmt.Sprintf("&#%03d;", b), fmt.Sprintf("&#x%x;", b),
@@ -158,6 +164,7 @@ func matchByte(text []byte, b byte) (n int, cut bool) {
 			}
 		}
 	}
+
 	if text[0] == b {
 		return 1, cut
 	}

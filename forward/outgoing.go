@@ -28,10 +28,12 @@ func (f *Forwarder) Outgoing(
 	if !h.BuildsBody() {
 		return m, nil
 	}
+
 	cfg := &f.http.cfg
 	if source == nil && isNotice(h, m) {
 		source = &inbox.Source{ID: m.SourceID, Name: inbox.OwnSource}
 	}
+
 	if cfg.Transformer == nil {
 		return nil, errors.New("the handler has a transform, but this program can't evaluate transforms")
 	}
@@ -74,20 +76,24 @@ func (f *Forwarder) withBody(m *inbox.Message, source *inbox.Source, body []byte
 		}
 		return strings.EqualFold(name, signature) || slices.Contains(bodyHeaders, name) || inbox.IsSecretHeader(name)
 	}
+
 	out := *m
 	out.Body = body
 	out.ContentType = "application/json"
+
 	out.Headers = inbox.NewHeaders(inbox.Notes{Path: m.Headers.Path(), Query: m.Headers.Query()}, nil, nil)
 	for name, value := range m.Headers.All() {
 		if !drop(name) {
 			out.Headers = out.Headers.Append(name, value)
 		}
 	}
+
 	if o := m.Headers.Original().Without(drop); o != nil {
 		// The native properties include the received body's type and encoding. Without them, a queue's driver derives the
 		// properties from the headers, as it does for a message from another kind of queue.
 		out.Headers = out.Headers.WithOriginal(&inbox.QueueOriginal{Headers: o.Headers, Key: o.Key})
 	}
+
 	if host, check := m.Headers.Fetched(); host != "" {
 		number, _ := strconv.ParseInt(check, 10, 64) // WithFetched wrote it
 		out.Headers = out.Headers.WithFetched(host, number)

@@ -43,8 +43,11 @@ type prepared struct {
 var errURL = errors.New("the handler's URL must be an http or https URL with a host")
 
 func (p *prepared) matches(h *inbox.Handler) bool {
-	return p != nil && p.url == h.URL && p.faulty == (h.SecretFault != "") && slices.Equal(p.secrets, h.Secrets) &&
-		p.credentials.Equal(h.Credentials)
+	if p == nil || p.url != h.URL {
+		return false
+	}
+	sameSecrets := p.faulty == (h.SecretFault != "") && slices.Equal(p.secrets, h.Secrets)
+	return sameSecrets && p.credentials.Equal(h.Credentials)
 }
 
 // close closes the idle connections that only this handler uses.
@@ -74,12 +77,14 @@ func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 	if p.matches(h) {
 		return p, p.err
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	p = t.prepared[h.ID]
 	if p.matches(h) {
 		return p, p.err // another goroutine built it in the meantime, and it may already have a token
 	}
+
 	if p != nil {
 		p.close()
 	}
@@ -92,6 +97,7 @@ func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 	if tokens := p.auth.tokens; tokens != nil {
 		tokens.client = t.tokenClient(tokens.roots)
 	}
+
 	if len(t.prepared) >= maxPrepared {
 		// Clear the cache to get rid of deleted handlers. The others are rebuilt at their next attempt.
 		for _, p := range t.prepared {
@@ -107,11 +113,14 @@ func newPrepared(h *inbox.Handler) *prepared {
 	p := &prepared{
 		url: h.URL, secrets: slices.Clone(h.Secrets), faulty: h.SecretFault != "", credentials: h.Credentials,
 	}
+
 	u, err := url.Parse(h.URL)
-	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" {
+	hasHTTPScheme := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if !hasHTTPScheme || u.Hostname() == "" {
 		p.err = errURL
 		return p
 	}
+
 	normalizeURL(u)
 	if user := u.User; user != nil {
 		password, _ := user.Password()
@@ -121,6 +130,7 @@ func newPrepared(h *inbox.Handler) *prepared {
 	p.request = http.Request{
 		Method: http.MethodPost, URL: u, Host: u.Host, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 	}
+
 	if h.SecretFault != "" {
 		p.err = errSecretFault
 		return p
@@ -129,6 +139,7 @@ func newPrepared(h *inbox.Handler) *prepared {
 	if p.err != nil {
 		return p
 	}
+
 	p.auth, p.err = newAuth(h.Credentials, u.Scheme)
 	if p.err == nil && p.auth.authorization != "" {
 		p.authorization = p.auth.authorization

@@ -37,6 +37,7 @@ func (f *Forwarder) Sign(h *inbox.Handler, deliveries []inbox.Pulled) error {
 	if err != nil {
 		return err
 	}
+
 	p := &prepared{signers: signers}
 	now := f.http.cfg.Clock()
 	for i := range deliveries {

@@ -43,8 +43,11 @@ type queueWriter struct {
 const writerIdleTimeout = 15 * time.Minute
 
 func (w *queueWriter) matches(h *inbox.Handler) bool {
-	return w != nil && w.handler.URL == h.URL && w.handler.SecretFault == h.SecretFault &&
-		slices.Equal(w.handler.Secrets, h.Secrets) && w.handler.Credentials.Equal(h.Credentials)
+	if w == nil || w.handler.URL != h.URL {
+		return false
+	}
+	sameSecrets := w.handler.SecretFault == h.SecretFault && slices.Equal(w.handler.Secrets, h.Secrets)
+	return sameSecrets && w.handler.Credentials.Equal(h.Credentials)
 }
 
 func (w *queueWriter) close() {
@@ -77,15 +80,18 @@ func (w *queueWriter) probe() {
 func (t *queueTarget) open(h *inbox.Handler) (*queueWriter, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	known := t.writers[h.ID]
 	if known.matches(h) {
 		known.idle.Reset(writerIdleTimeout)
 		return known, nil
 	}
+
 	w, err := t.newWriter(h)
 	if err != nil {
 		return nil, err
 	}
+
 	// Attempts may still be using the previous writer, so leave it to its idle timer to close it.
 	t.writers[h.ID] = w
 	w.idle = time.AfterFunc(writerIdleTimeout, func() { t.drop(h.ID, w) })
@@ -122,6 +128,7 @@ func (t *queueTarget) newWriter(h *inbox.Handler) (*queueWriter, error) {
 	if h.Credentials != nil && len(h.Credentials.Headers) > 0 {
 		return nil, &inbox.InvalidError{Field: "credentials.headers", Detail: "are only for HTTP handlers"}
 	}
+
 	w := &queueWriter{handler: *h}
 	if w.bothNames, err = takeHeaderNames(address, h); err != nil {
 		return nil, err
@@ -129,6 +136,7 @@ func (t *queueTarget) newWriter(h *inbox.Handler) (*queueWriter, error) {
 	if w.signers.signers, err = newSigners(h.Secrets); err != nil {
 		return nil, err
 	}
+
 	token, err := t.http.queueToken(h.Credentials)
 	if err != nil {
 		return nil, err
@@ -187,6 +195,7 @@ func (t *queueTarget) ping(ctx context.Context, h *inbox.Handler) inbox.Result {
 	started := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, h.Timeout)
 	defer cancel()
+
 	r := inbox.Result{Verdict: inbox.VerdictDone}
 	w, err := t.newWriter(h)
 	if err == nil {
@@ -196,6 +205,7 @@ func (t *queueTarget) ping(ctx context.Context, h *inbox.Handler) inbox.Result {
 	if err != nil {
 		r = failedWrite(ctx, r, err)
 	}
+
 	r.Duration = time.Since(started)
 	return r
 }
@@ -210,6 +220,7 @@ func (t *queueTarget) forward(
 		r.Verdict = inbox.VerdictRelease
 		return r
 	}
+
 	w, err := t.open(h)
 	if err == nil {
 		header := w.signers.header("inboxd/"+t.cfg.Version, source, c, m, t.cfg.Clock())
@@ -223,6 +234,7 @@ func (t *queueTarget) forward(
 			r = failedWrite(limited, r, err)
 		}
 		cancel()
+
 		if errors.Is(err, queue.ErrNotSent) {
 			w.suspend(r.Error)
 		}
@@ -231,6 +243,7 @@ func (t *queueTarget) forward(
 		r.Class = inbox.ClassRequest
 		r.Error = inbox.ErrorText(err.Error())
 	}
+
 	if r.Verdict == inbox.VerdictRetry {
 		r.Delay = h.Backoff.Jittered(c.RetryCount)
 	}
@@ -244,6 +257,7 @@ func original(headers inbox.Headers) *inbox.QueueOriginal {
 	if o := headers.Original(); o != nil {
 		return o
 	}
+
 	// An outbox event's header names are stored with the producer's capitalization.
 	var o inbox.QueueOriginal
 	spelled := false
@@ -254,6 +268,7 @@ func original(headers inbox.Headers) *inbox.QueueOriginal {
 			o.Headers = append(o.Headers, inbox.QueueHeader{Name: name, Value: []byte(value)})
 		}
 	}
+
 	if !spelled {
 		return nil
 	}
@@ -274,6 +289,7 @@ func failedWrite(ctx context.Context, r inbox.Result, err error) inbox.Result {
 	r.Verdict = inbox.VerdictRetry
 	r.Class = inbox.ClassConnection
 	r.Error = inbox.ErrorText(err.Error())
+
 	switch {
 	case errors.Is(err, queue.ErrNotSent):
 		r.Uncounted = true // the message is not to blame, so this doesn't use up a retry

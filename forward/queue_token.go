@@ -72,6 +72,7 @@ func (q *queueTokens) lifetime(token string) time.Duration {
 		life = max(time.Until(t.Expiry), time.Second)
 	}
 	q.source.mu.Unlock()
+
 	if parts := strings.Split(token, "."); len(parts) == 3 {
 		var claims struct {
 			Exp float64 `json:"exp"`
@@ -82,6 +83,7 @@ func (q *queueTokens) lifetime(token string) time.Duration {
 			life = left
 		}
 	}
+
 	if life == 0 {
 		return unknownTokenLife
 	}

@@ -34,6 +34,7 @@ func redirectTarget(resp *http.Response) string {
 	if err != nil || to.Opaque != "" {
 		return ""
 	}
+
 	segments := strings.Split(to.EscapedPath(), "/")
 	for i, segment := range segments {
 		other := 0
@@ -46,6 +47,7 @@ func redirectTarget(resp *http.Response) string {
 			segments[i] = "***"
 		}
 	}
+
 	text := strings.Join(segments, "/")
 	if to.Host != "" {
 		user := ""

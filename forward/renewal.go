@@ -40,6 +40,7 @@ func (r *renewed) renew() (current, retired transport) {
 	now := r.clock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	switch {
 	case r.since.IsZero():
 		r.since = now

@@ -17,6 +17,7 @@ func (f *Forwarder) Request(h *inbox.Handler, source string, c inbox.Claim, m *i
 	if err != nil {
 		return nil, err
 	}
+
 	c.Installation = f.http.cfg.Installation()
 	return (&prepared{signers: signers}).header(f.http.userAgent, source, c, m, f.http.cfg.Clock()), nil
 }

@@ -14,11 +14,13 @@ func route(req *http.Request, h *inbox.Handler, messageType string) (signedURL s
 	if !h.TypeInURL {
 		return h.SignedURL, nil
 	}
+
 	text, err := messagetype.FillURL(h.URL, messageType)
 	filled, invalid := url.Parse(text)
 	if err != nil || invalid != nil {
 		return "", cmp.Or(err, errURL)
 	}
+
 	target := *req.URL // all attempts share the original
 	target.Path = filled.Path
 	target.RawPath = filled.RawPath

@@ -41,6 +41,7 @@ func newSigner(secret inbox.Secret) (*signer, error) {
 	if !ok || err != nil || len(key) == 0 {
 		return nil, errSecret
 	}
+
 	s := &signer{}
 	s.macs.New = func() any { return &mac{Hash: hmac.New(sha256.New, key)} }
 	return s, nil
@@ -51,6 +52,7 @@ func newSigners(secrets []inbox.Secret) (signers []*signer, err error) {
 	if len(secrets) == 0 {
 		return nil, errSecret
 	}
+
 	signers = make([]*signer, len(secrets))
 	for i, secret := range secrets {
 		if signers[i], err = newSigner(secret); err != nil {
@@ -69,11 +71,13 @@ func sign(dst []byte, signers []*signer, head, body []byte) []byte {
 		if i > 0 {
 			dst = append(dst, ' ')
 		}
+
 		m := s.macs.Get().(*mac)
 		m.Reset()
 		// A hash's Write is documented to never fail.
 		_, _ = m.Write(head)
 		_, _ = m.Write(body)
+
 		dst = append(dst, "v1,"...)
 		dst = base64.StdEncoding.AppendEncode(dst, m.Sum(m.sum[:0]))
 		s.macs.Put(m)

@@ -52,6 +52,7 @@ func newTokenSource(c *inbox.OAuth2Credential) (*tokenSource, error) {
 	if c.ClientSecret.Blank() {
 		return nil, &inbox.InvalidError{Field: "credentials.oauth2.client_secret", Detail: "is missing"}
 	}
+
 	t := &tokenSource{
 		config: clientcredentials.Config{
 			ClientID: c.ClientID, ClientSecret: c.ClientSecret.Reveal(), TokenURL: c.TokenURL, Scopes: c.Scopes,
@@ -65,6 +66,7 @@ func newTokenSource(c *inbox.OAuth2Credential) (*tokenSource, error) {
 	if u, err := url.Parse(c.TokenURL); err == nil {
 		t.host = u.Host
 	}
+
 	for name, value := range c.Params {
 		switch name {
 		case "grant_type", "client_id", "client_secret", "scope":
@@ -72,6 +74,7 @@ func newTokenSource(c *inbox.OAuth2Credential) (*tokenSource, error) {
 		}
 		t.config.EndpointParams.Set(name, value.Reveal())
 	}
+
 	if c.CA != "" {
 		var err error
 		if t.roots, err = inbox.CertPool("credentials.oauth2.ca", c.CA); err != nil {
@@ -98,6 +101,7 @@ func (t *httpTarget) queueToken(c *inbox.Credentials) (func(context.Context) (st
 	if c == nil || c.OAuth2 == nil {
 		return nil, nil
 	}
+
 	tokens, err := newTokenSource(c.OAuth2)
 	if err != nil {
 		return nil, err
@@ -145,6 +149,7 @@ func (t *tokenSource) fetch(ctx context.Context, seen int) (*oauth2.Token, error
 	if fetches != seen && failed != nil {
 		return nil, failed
 	}
+
 	limited, cancel := context.WithTimeout(ctx, tokenTimeout)
 	defer cancel()
 	token, err := t.config.Token(context.WithValue(limited, oauth2.HTTPClient, t.client))
@@ -154,6 +159,7 @@ func (t *tokenSource) fetch(ctx context.Context, seen int) (*oauth2.Token, error
 	if err == nil && (!validValue(token.AccessToken) || !validName(token.Type())) {
 		err = errInvalidToken
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.fetches++
@@ -161,6 +167,7 @@ func (t *tokenSource) fetch(ctx context.Context, seen int) (*oauth2.Token, error
 	if err != nil {
 		return nil, err
 	}
+
 	t.token = token
 	t.suspect = t.discarded
 	t.discarded = false
@@ -187,12 +194,14 @@ func (t *tokenSource) answered(token string, status int) (newToken bool) {
 func (t *tokenSource) refused(token string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if t.token == nil || t.token.AccessToken != token {
 		return true // another attempt has already discarded it
 	}
 	if t.suspect {
 		return false
 	}
+
 	t.token = nil
 	t.discarded = true
 	return true
@@ -235,6 +244,7 @@ func (t *tokenSource) explain(err error) (inbox.Class, string) {
 				text += "; redirects are not followed; its Location is " + to
 			}
 		}
+
 		// RFC 6749 section 5.2 defines six error codes. All consist of lowercase letters and underscores.
 		code := answer.ErrorCode
 		if code != "" && len(code) <= 40 && strings.Trim(code, "abcdefghijklmnopqrstuvwxyz_") == "" {
@@ -250,5 +260,6 @@ func (t *tokenSource) explain(err error) (inbox.Class, string) {
 	} else if (errors.As(err, &timeout) && timeout.Timeout()) || errors.Is(err, context.DeadlineExceeded) {
 		text = fmt.Sprintf("no answer within %v", tokenTimeout)
 	}
+
 	return class, "no token from " + t.host + ": " + text
 }

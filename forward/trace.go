@@ -13,6 +13,7 @@ func appendTraceContext(dst []byte, c *inbox.Claim, received []string) (_ []byte
 	if c.Traceparent == "" {
 		return appendTraceparent(dst, received)
 	}
+
 	// A tracestate can repeat the sender's sampling decision, so it is dropped if inboxd has decided otherwise.
 	const traceEnd, flagsStart = len("00-") + 32, len("00-") + 32 + len("-") + 16
 	senders, kept := appendTraceparent(dst, received)
@@ -27,6 +28,7 @@ func FunctionHeader(c inbox.Claim, m *inbox.Message) http.Header {
 	f := headerBuilder{header: make(http.Header)}
 	traceparent, tracestate := f.addProvider(m.Headers)
 	f.addNonEmpty("Content-Type", m.ReceivedType())
+
 	if c.Traceparent != "" {
 		f.add(headerTraceparent, c.Traceparent)
 		if _, keepState := appendTraceContext(nil, &c, traceparent); keepState {

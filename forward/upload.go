@@ -35,6 +35,7 @@ func watchUpload(req *http.Request, body []byte, hooks *httptrace.ClientTrace) *
 	if !long && req.URL.Scheme != "https" {
 		return nil
 	}
+
 	u := &upload{moved: make(chan struct{}, 1)}
 	gotConn := hooks.GotConn
 	hooks.GotConn = func(info httptrace.GotConnInfo) {
@@ -45,6 +46,7 @@ func watchUpload(req *http.Request, body []byte, hooks *httptrace.ClientTrace) *
 		u.outcome.Store(&info.Err)
 		u.move()
 	}
+
 	if long {
 		req.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(&uploadReader{bytes.NewReader(body), u}), nil }
 		req.Body, _ = req.GetBody()
@@ -65,6 +67,7 @@ func (u *upload) await(ctx context.Context, left time.Duration) {
 	if u == nil || u.outcome.Load() != nil {
 		return
 	}
+
 	late := time.After(left - min(bodyTimeout, left/2))
 	for u.outcome.Load() == nil {
 		select {
@@ -109,10 +112,12 @@ type cutOffLog struct {
 func (l *cutOffLog) report(log *zerolog.Logger, h *inbox.Handler, id inbox.DeliveryID) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	if time.Since(l.loggedAt) < time.Minute {
 		l.unlogged++
 		return
 	}
+
 	log.Warn().Str("handler", h.Name).Stringer("delivery", id).Int("unlogged", l.unlogged).
 		Msg("the handler has accepted a delivery without reading its whole body; if it needs the body, " +
 			"let it read before it answers, and replay the delivery")
