@@ -184,7 +184,8 @@ func (p *Processor) distribute(b *batch, wants []inbox.Want) (more bool) {
 		found[c.Handler] = append(found[c.Handler], c)
 	}
 	for _, w := range wants {
-		state, got := p.handlers[w.HandlerID], found[w.HandlerID]
+		state := p.handlers[w.HandlerID]
+		got := found[w.HandlerID]
 		full := state.cursor.claimed(got, w.Free, b.now, b.claimedAt)
 		state.slotQueue.claimed(len(got), full)
 		state.rateBudget.claimed(len(got), full)
@@ -198,6 +199,9 @@ func (p *Processor) distribute(b *batch, wants []inbox.Want) (more bool) {
 
 func newToken() (token inbox.Token) {
 	_, _ = rand.Read(token[:]) // documented to never fail
-	token[6], token[8] = token[6]&0x0f|0x40, token[8]&0x3f|0x80
+
+	// These bits mark the token as a UUID of version 4.
+	token[6] = token[6]&0x0f | 0x40
+	token[8] = token[8]&0x3f | 0x80
 	return token
 }

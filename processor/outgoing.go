@@ -152,7 +152,7 @@ func (p *Processor) outgoingPulled(workCtx context.Context, b *batch, deliveries
 		}
 		built = append(built, d)
 		bodies = append(bodies, sentBody(d.Claim, d.Content))
-		size = size + len(d.Content.Body)
+		size += len(d.Content.Body)
 	}
 	if len(built) == 0 {
 		return nil

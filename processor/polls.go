@@ -136,7 +136,8 @@ func (ps *polls) reserve(handler int64, heads []browse.Head) (n int) {
 	sizes := make([]int, len(heads))
 	total := 0
 	for i, head := range heads {
-		bodies[i], sizes[i] = head.BodySize, head.BodySize+head.HeadersSize
+		bodies[i] = head.BodySize
+		sizes[i] = head.BodySize + head.HeadersSize
 		total += sizes[i]
 	}
 	q.average = total / len(heads)
@@ -149,7 +150,7 @@ func (ps *polls) reserve(handler int64, heads []browse.Head) (n int) {
 			break
 		}
 		p.reserved = true
-		n = n + taken
+		n += taken
 	}
 	return n
 }
@@ -166,7 +167,8 @@ func (ps *polls) answer(handler int64, deliveries []inbox.Pulled) (rest []inbox.
 	bodies := make([]int, len(deliveries))
 	total := 0
 	for i, d := range deliveries {
-		bodies[i], total = len(d.Content.Body), total+len(d.Content.Body)
+		bodies[i] = len(d.Content.Body)
+		total += bodies[i]
 	}
 	if len(deliveries) > 0 && len(q.waiting) > 0 && !q.waiting[0].reserved { // the store has no sizes
 		q.average = total / len(deliveries)

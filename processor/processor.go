@@ -134,7 +134,9 @@ func New(cfg Config) *Processor {
 		handlers: make(map[int64]*handlerState), grants: make(chan []inbox.Pace, 1),
 		workerCalls: make(chan struct{}, cfg.Recorders), stopped: make(chan struct{}),
 	}
-	p.recorder.lanesAdvanced, p.recorder.claimNext, p.polls.wake = p.Wake, p.claimNext, p.Wake
+	p.recorder.lanesAdvanced = p.Wake
+	p.recorder.claimNext = p.claimNext
+	p.polls.wake = p.Wake
 	cfg.Metrics.slots.of.Store(p)
 	if watcher, ok := cfg.Store.(optional.SlotWatcher); ok {
 		watcher.WatchSlots(p.reportSlots)

@@ -66,7 +66,8 @@ func resultOf(h *inbox.Handler, report inbox.Report, c inbox.StoredClaim, now ti
 		r.Class = inbox.ClassResult
 		word = "permanent"
 	case report.RetryAfter != nil:
-		r.Class, r.Delay = inbox.ClassResult, min(*report.RetryAfter, inbox.MaxRetryAfter)
+		r.Class = inbox.ClassResult
+		r.Delay = min(*report.RetryAfter, inbox.MaxRetryAfter)
 	case !report.RetryAt.IsZero():
 		r.Class = inbox.ClassResult
 		r.Delay = max(min(report.RetryAt.Sub(now), inbox.MaxRetryAfter), 0)

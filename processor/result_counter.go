@@ -119,9 +119,9 @@ func (t *resultCounter) flush(ctx context.Context) error {
 	defer t.mu.Unlock()
 	for _, n := range counts {
 		sum := t.entry(n.SourceID, n.HandlerID)
-		sum.Done = sum.Done + n.Done
-		sum.Failed = sum.Failed + n.Failed
-		sum.Parked = sum.Parked + n.Parked
+		sum.Done += n.Done
+		sum.Failed += n.Failed
+		sum.Parked += n.Parked
 		newer := t.recent[n.HandlerID]
 		delete(t.recent, n.HandlerID)
 		t.appendRecent(n.HandlerID, n.Recent, n.Unanswered)

@@ -58,7 +58,7 @@ func (r *rotation) part(handlers int) (in func(i int) bool) {
 	}
 	from := r.next % handlers
 	r.next = from + maxIdlePerClaim
-	r.left = r.left - maxIdlePerClaim
+	r.left -= maxIdlePerClaim
 	return func(i int) bool { return (i-from+handlers)%handlers < maxIdlePerClaim }
 }
 

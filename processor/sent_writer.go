@@ -50,7 +50,8 @@ func (w *sentWriter) add(body inbox.SentBody) *sentBatch {
 	if w.next == nil || w.next.size >= maxSentBytes {
 		w.next = &sentBatch{}
 	}
-	w.next.bodies, w.next.size = append(w.next.bodies, body), w.next.size+len(body.Body)
+	w.next.bodies = append(w.next.bodies, body)
+	w.next.size += len(body.Body)
 	return w.next
 }
 

@@ -113,10 +113,11 @@ func describeRequest(span trace.Span, h *inbox.Handler, c inbox.Claim) {
 	if err != nil {
 		return
 	}
-	full, port := u.Scheme+"://"+u.Host+"/", 80
+	full := u.Scheme + "://" + u.Host + "/"
 	if len(u.Path) > 1 || u.RawQuery != "" {
 		full += spans.Redacted
 	}
+	port := 80
 	if u.Scheme == "https" {
 		port = 443
 	}
