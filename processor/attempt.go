@@ -244,7 +244,13 @@ func (p *Processor) mustWait(b *batch, handler int64) bool {
 
 // limitAge parks a failed delivery if its message would be older than the handler's MaxAge at the next attempt.
 func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
-	if h.MaxAge > 0 && !r.Early && !r.Excused && b.now.Sub(r.ReceivedAt)+time.Since(b.claimedAt)+r.Delay > h.MaxAge {
+	hasAgeLimit := h.MaxAge > 0 && !r.Early && !r.Excused
+	if !hasAgeLimit {
+		return
+	}
+
+	ageAtNextAttempt := b.now.Sub(r.ReceivedAt) + time.Since(b.claimedAt) + r.Delay
+	if ageAtNextAttempt > h.MaxAge {
 		r.Verdict = inbox.VerdictPermanent
 		r.Error = inbox.ErrorText("too old for another attempt; " + r.Error)
 	}

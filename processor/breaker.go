@@ -91,7 +91,14 @@ func (b *breaker) trialDue() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
-	return b.open && !b.trying && !now.Before(b.trialAt) && !now.Before(b.tryUntil)
+	needsTrial := b.open && !b.trying
+	if !needsTrial {
+		return false
+	}
+
+	pauseIsOver := !now.Before(b.trialAt)
+	hasPermission := now.Before(b.tryUntil)
+	return pauseIsOver && !hasPermission
 }
 
 // allow permits this instance to start a trial within the next pause.

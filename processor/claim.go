@@ -107,27 +107,39 @@ func (p *Processor) start(workCtx context.Context, b *batch) {
 	p.attempts.Go(func() { p.read(workCtx, b) })
 }
 
-// wants returns how many deliveries to claim for each handler, according to its free capacity. past has the handlers
-// whose open breaker lets one through. more reports whether some need to be checked again before the next poll.
+// wants returns how many deliveries to claim for each handler. The number starts as the handler's free capacity, and
+// its breaker and its rate limit can lower it. past has the handlers whose open breaker lets one delivery through.
+// more reports whether some handlers need to be checked again before the next poll.
 func (p *Processor) wants(
 	workCtx context.Context, snapshot *inbox.Snapshot, now time.Time,
 ) (wants []inbox.Want, past []pastWant, more bool) {
 	p.receiveGrants()
-	var asks []inbox.PaceAsk
-	in := p.rotation.part(len(snapshot.Handlers))
+
+	hasTurn := p.rotation.part(len(snapshot.Handlers))
 	more = p.rotation.left > 0
+
+	var asks []inbox.PaceAsk
 	for i, h := range snapshot.Handlers {
 		state := p.state(h.ID)
 		mode := p.mode(h)
 		state.breaker.passRejected.Store(h.PassRejected)
-		if h.Paused || !mode.serves(h) || state.goneDetector.isGone(h) || (!in(i) && state.idle()) {
+
+		canReceive := !h.Paused && mode.serves(h) && !state.goneDetector.isGone(h)
+		if !canReceive {
 			continue
 		}
-		free, soon := mode.room(h, state, now)
+		waitsForTurn := !hasTurn(i) && state.idle()
+		if waitsForTurn {
+			continue
+		}
+
+		free, checkSoon := mode.room(h, state, now)
 		if free <= 0 {
-			more = more || soon
+			more = more || checkSoon
 			continue
 		}
+
+		// An open breaker leaves one slot for a trial, or none. With pass_rejected, one delivery may still go past it.
 		if h.Breaker.Failures > 0 {
 			free = state.breaker.slots(free, h.Breaker)
 		}
@@ -138,12 +150,18 @@ func (p *Processor) wants(
 				free = 1
 			}
 		}
+
 		if h.Rate() > 0 && free > 0 {
 			free, asks = p.applyRateLimit(h, state, free, asks)
 		}
-		if free > 0 && goesPast {
-			past = append(past, pastWant{inbox.Want{HandlerID: h.ID, Free: 1, Lease: h.Lease()}, onlyProbe})
-		} else if free > 0 {
+		if free <= 0 {
+			continue
+		}
+
+		if goesPast {
+			want := inbox.Want{HandlerID: h.ID, Free: 1, Lease: h.Lease()}
+			past = append(past, pastWant{Want: want, onlyProbe: onlyProbe})
+		} else {
 			bound := state.cursor.next(now)
 			wants = append(wants, inbox.Want{
 				HandlerID: h.ID, Free: free, Bound: bound, Lease: h.Lease(), TenantRate: h.TenantRate,
@@ -151,6 +169,7 @@ func (p *Processor) wants(
 			})
 		}
 	}
+
 	p.requestGrants(workCtx, asks)
 	return wants, past, more
 }
@@ -192,7 +211,8 @@ func (p *Processor) distribute(b *batch, wants []inbox.Want) (more bool) {
 		if len(got) > 0 {
 			b.add(w.HandlerID, state)
 		}
-		more = more || full || (w.TenantRate > 0 && len(got) > 0) // a tenant gets only its share of one claim
+		tenantMayHaveMore := w.TenantRate > 0 && len(got) > 0 // a tenant gets only its share of one claim
+		more = more || full || tenantMayHaveMore
 	}
 	return more
 }

@@ -136,10 +136,25 @@ func (b *batch) addStored(
 // through the claim loop.
 func (p *Processor) newReservation(h *inbox.Handler, token inbox.Token) *reservation {
 	state := p.handlers[h.ID]
-	if !p.expressOpen || state == nil || h.Paused || state.goneDetector.isGone(h) ||
-		h.Rate() > 0 || h.TenantRate > 0 || h.Delay > 0 || !p.mode(h).allowsExpress(h) ||
-		(h.Breaker.Failures > 0 && state.breaker.slots(2, h.Breaker) < 2) { // an open breaker allows at most one slot
+	if !p.expressOpen || state == nil {
 		return &reservation{}
 	}
+
+	isStopped := h.Paused || state.goneDetector.isGone(h)
+	if isStopped {
+		return &reservation{}
+	}
+
+	isLimitedOrDelayed := h.Rate() > 0 || h.TenantRate > 0 || h.Delay > 0
+	if isLimitedOrDelayed || !p.mode(h).allowsExpress(h) {
+		return &reservation{}
+	}
+
+	// An open breaker allows at most one slot.
+	breakerIsOpen := h.Breaker.Failures > 0 && state.breaker.slots(2, h.Breaker) < 2
+	if breakerIsOpen {
+		return &reservation{}
+	}
+
 	return &reservation{state: state, hold: &inbox.Hold{Owner: p.cfg.Owner, Token: token, Lease: h.Lease()}}
 }

@@ -44,7 +44,8 @@ func (b *breaker) reported(settings inbox.Breaker, r *inbox.Result) (changed boo
 	generation := b.generation
 	isTrial := b.trying && b.trial == inbox.ClaimRef{DeliveryID: r.DeliveryID, Token: r.Token}
 	claimedSinceFailure := time.Now().Add(-r.Duration).After(b.trialAt.Add(-settings.Pause))
-	counts := !b.open || isTrial || (claimedSinceFailure && r.Verdict == inbox.VerdictDone)
+	succeededSinceFailure := claimedSinceFailure && r.Verdict == inbox.VerdictDone
+	counts := !b.open || isTrial || succeededSinceFailure
 	if !counts && b.passRejected.Load() { // it may have gone past the breaker
 		failed, known := b.blamesHandler(r)
 		r.Uncounted = failed

@@ -154,7 +154,8 @@ func isFailure(r *inbox.Result) bool {
 // traceUnsent records a failed attempt for a delivery that is parked without being sent, such as a late one.
 // It does nothing if the result already has a span.
 func (p *Processor) traceUnsent(b *batch, r *inbox.Result, m *inbox.Message) {
-	if p.cfg.Tracer != nil && r.Traceparent == "" && isFailure(r) && m != nil {
+	needsSpan := p.cfg.Tracer != nil && r.Traceparent == "" && isFailure(r)
+	if needsSpan && m != nil {
 		_, span := p.startAttempt(context.Background(), b.snapshot.Handler(r.Handler), b.sourceName(r.Claim), &r.Claim, m)
 		endAttempt(span, *r)
 	}
