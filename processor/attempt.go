@@ -44,6 +44,7 @@ func (p *Processor) read(workCtx context.Context, b *batch) {
 	}
 	slow := errors.Is(ctx.Err(), context.DeadlineExceeded)
 	cancel()
+
 	for _, state := range b.states {
 		if slow {
 			state.readLimit.Store(max(state.slotQueue.outstanding.Load()/2, 1))
@@ -51,6 +52,7 @@ func (p *Processor) read(workCtx context.Context, b *batch) {
 			state.readLimit.Store(readLimit + 1)
 		}
 	}
+
 	if err != nil {
 		if slow { // the store reports any timeout as an unavailable database, but the claim has just succeeded
 			err = errSlowLoad
@@ -58,6 +60,7 @@ func (p *Processor) read(workCtx context.Context, b *batch) {
 		p.release(b, err)
 		return
 	}
+
 	p.dispatch(workCtx, b, messages)
 }
 
@@ -67,6 +70,7 @@ func (p *Processor) release(b *batch, err error) {
 	for handler := range b.states {
 		p.polls.answer(handler, nil) // returns what was reserved for polls
 	}
+
 	p.cfg.Logger.Warn().Err(err).Int("claims", len(b.claims)).
 		Msg("can't load claimed messages; releasing the claims")
 	for _, c := range b.claims {
@@ -83,9 +87,11 @@ func (p *Processor) dispatch(workCtx context.Context, b *batch, messages map[int
 		p.release(b, err)
 		return
 	}
+
 	for _, c := range b.claims {
 		p.mode(b.snapshot.Handler(c.Handler)).enqueue(queuedDelivery{b, c, messages[c.Message]})
 	}
+
 	for id := range b.states {
 		h := b.snapshot.Handler(id)
 		p.mode(h).start(workCtx, b, h, messages)
@@ -101,6 +107,7 @@ func (p *Processor) serve(workCtx context.Context, state *handlerState, t queued
 		if result.Verdict == inbox.VerdictRetry || result.Verdict == inbox.VerdictPermanent {
 			p.pauseSlot(state, &result)
 		}
+
 		t, ok = state.slotQueue.passSlot(state.concurrency(t.batch.snapshot.Handler(t.claim.Handler)))
 	}
 }
@@ -126,6 +133,7 @@ func (p *Processor) findLate(ctx context.Context, b *batch, messages map[int64]*
 			events = append(events, event)
 		}
 	}
+
 	if len(claims) > 0 {
 		b.late, err = p.cfg.Late.Overtaken(ctx, claims, events)
 	}
@@ -139,6 +147,7 @@ func (p *Processor) attempt(workCtx context.Context, b *batch, c inbox.Claim, m 
 		p.traceUnsent(b, &result, m)
 		return result
 	}
+
 	handler := b.snapshot.Handler(c.Handler)
 	if handler.BuildsBody() {
 		var unsent inbox.Result
@@ -147,10 +156,12 @@ func (p *Processor) attempt(workCtx context.Context, b *batch, c inbox.Claim, m 
 			return unsent
 		}
 	}
+
 	result := p.send(workCtx, b, c, m)
 	if result.Verdict == inbox.VerdictDone {
 		result.InOrder = handler.InOrder(m)
 	}
+
 	if result.Verdict != inbox.VerdictRelease {
 		p.countAttempt(b, handler, &result)
 	}
@@ -164,6 +175,7 @@ func (p *Processor) forward(
 	if p.cfg.Tracer == nil {
 		return p.cfg.Carrier.Forward(ctx, h, source, c, m)
 	}
+
 	ctx, span := p.startAttempt(ctx, h, source, &c, m)
 	result := p.cfg.Carrier.Forward(ctx, h, source, c, m)
 	spanFor(h).end(span, result)
@@ -180,18 +192,22 @@ func (p *Processor) admit(workCtx context.Context, b *batch, c *inbox.Claim, m *
 			Error: "the message no longer exists in the database",
 		}, false
 	}
+
 	// The lease must last until the attempt ends. Otherwise another processor could claim the delivery while the handler
 	// is still processing it.
 	if workCtx.Err() != nil || handler.Lease()-time.Since(b.claimedAt) < handler.Timeout || p.mustWait(b, c.Handler) {
 		return inbox.Result{Claim: *c, Verdict: inbox.VerdictRelease}, false
 	}
+
 	// The handler may have recovered since the failure that started this probe, and would then get it out of order.
 	if !c.ProbeUntil.IsZero() && b.now.Add(time.Since(b.claimedAt)).After(c.ProbeUntil) {
 		return inbox.Result{Claim: *c, Verdict: inbox.VerdictRelease}, false
 	}
+
 	if c.RetryCount == 0 && c.ReplayNo == 0 && !c.Early {
 		p.cfg.Metrics.wait.Observe((b.now.Sub(c.ReceivedAt) + time.Since(b.claimedAt)).Seconds())
 	}
+
 	if late, ok := b.late[c.DeliveryID]; ok {
 		if parksLate(handler, late, *c) {
 			p.cfg.Metrics.late.WithLabelValues(handler.Name, "held").Inc()
@@ -203,6 +219,7 @@ func (p *Processor) admit(workCtx context.Context, b *batch, c *inbox.Claim, m *
 		p.cfg.Metrics.late.WithLabelValues(handler.Name, "marked").Inc()
 		c.LateAfter = late.By
 	}
+
 	return inbox.Result{}, true
 }
 
@@ -221,6 +238,7 @@ func (p *Processor) countAttempt(b *batch, handler *inbox.Handler, r *inbox.Resu
 		class = "ok"
 		p.cfg.Metrics.endToEnd.Observe((b.now.Sub(r.ReceivedAt) + time.Since(b.claimedAt)).Seconds())
 	}
+
 	p.cfg.Metrics.attempts.WithLabelValues(handler.Name, class).Inc()
 	p.cfg.Metrics.attemptSeconds.Observe(r.Duration.Seconds())
 }
@@ -238,6 +256,7 @@ func (p *Processor) mustWait(b *batch, handler int64) bool {
 	if h != nil && (h.Paused || b.states[handler].goneDetector.isGone(h)) {
 		return true
 	}
+
 	generation, has := b.generations[handler]
 	return has && b.states[handler].breaker.opened(generation)
 }
@@ -260,6 +279,7 @@ func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
 func (p *Processor) finish(b *batch, r inbox.Result) {
 	r.Ended = b.now.Add(time.Since(b.claimedAt))
 	state := b.states[r.Handler]
+
 	if generation, ok := b.generations[r.Handler]; ok && state.breaker.finished(generation, &r) {
 		p.logBreaker(&state.breaker, b.snapshot.Handler(r.Handler).Name, &r)
 	}
@@ -267,10 +287,12 @@ func (p *Processor) finish(b *batch, r inbox.Result) {
 	if r.Verdict == inbox.VerdictRetry {
 		b.limitAge(b.snapshot.Handler(r.Handler), &r)
 	}
+
 	p.recorder.put(r)
 	if hasWaitedInLane(&r) {
 		p.recorder.hurry()
 	}
+
 	switch delay, ok := state.slotQueue.finished(); {
 	case !ok:
 	case delay == 0:

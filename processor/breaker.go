@@ -73,10 +73,12 @@ type breaker struct {
 func (b *breaker) slots(free int, settings inbox.Breaker) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if b.settings != settings {
 		b.settings = settings
 		b.reset(false)
 	}
+
 	switch {
 	case !b.open:
 		return free
@@ -90,6 +92,7 @@ func (b *breaker) slots(free int, settings inbox.Breaker) int {
 func (b *breaker) trialDue() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	now := time.Now()
 	needsTrial := b.open && !b.trying
 	if !needsTrial {
@@ -112,9 +115,11 @@ func (b *breaker) allow() {
 func (b *breaker) claimed() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if b.open && !time.Now().Before(b.tryUntil) {
 		return b.generation - 1 // the breaker opened during the claim, so these deliveries are not trials
 	}
+
 	b.trying = b.open
 	b.trial = inbox.ClaimRef{}
 	return b.generation
@@ -149,6 +154,7 @@ func (b *breaker) close() {
 func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	failed, known := b.blamesHandler(r)
 	if r.Verdict == inbox.VerdictDone && b.passRejected.Load() {
 		b.newestAccepted = max(b.newestAccepted, r.Message)
@@ -156,6 +162,7 @@ func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 	if b.open && r.OrderingKey != "" {
 		b.probeUntil = time.Now().Add(time.Second)
 	}
+
 	switch {
 	case generation == pastGeneration:
 		return known && b.finishedPast(r, failed)
@@ -176,6 +183,7 @@ func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 		b.fail(r)
 		return false
 	}
+
 	if b.recent[b.next] {
 		b.failures--
 	}
@@ -184,6 +192,7 @@ func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 	}
 	b.recent[b.next] = failed
 	b.next = (b.next + 1) % len(b.recent)
+
 	if b.failures < b.settings.Failures {
 		return false
 	}
@@ -242,12 +251,15 @@ func (p *Processor) breakersTask() periodic.Task {
 		reportedAt time.Time
 		recovered  = make(map[int64]inbox.Place) // by handler whose breaker has closed: where Hasten continues
 	)
+
 	report := func(ctx context.Context) error {
 		failed := p.askForTrials(ctx)
+
 		open, anyBreaker := p.openBreakers()
 		if len(open)+len(reported)+len(recovered) == 0 && (!anyBreaker || time.Since(reportedAt) < breakersRepeat) {
 			return failed
 		}
+
 		for i := range open {
 			open[i].Told = slices.Contains(reported, open[i].HandlerID)
 		}
@@ -257,6 +269,7 @@ func (p *Processor) breakersTask() periodic.Task {
 		if err != nil {
 			return err
 		}
+
 		for _, id := range reported {
 			recovered[id] = inbox.Place{}
 		}
@@ -270,6 +283,7 @@ func (p *Processor) breakersTask() periodic.Task {
 				recovered[id] = next
 			}
 		}
+
 		reported = reported[:0]
 		reportedAt = time.Now()
 		for _, b := range open {
@@ -279,11 +293,13 @@ func (p *Processor) breakersTask() periodic.Task {
 				reported = append(reported, b.HandlerID)
 			}
 		}
+
 		if len(reported) > 0 {
 			return errors.Join(failed, p.serveTrialRequests(ctx))
 		}
 		return failed
 	}
+
 	return periodic.Task{Name: "breakers", Delay: breakersEvery, Every: breakersEvery, Do: report}
 }
 
@@ -293,6 +309,7 @@ func (p *Processor) hasten(ctx context.Context, handler int64, after inbox.Place
 	if p.cfg.Haste == nil {
 		return inbox.Place{}, true
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
 	next, err := p.cfg.Haste.Hasten(ctx, handler, after, retries.MessageStatuses, most)
@@ -303,6 +320,7 @@ func (p *Processor) hasten(ctx context.Context, handler int64, after inbox.Place
 		}
 		return next, false
 	}
+
 	p.Wake()
 	return next, true
 }
@@ -312,6 +330,7 @@ func (p *Processor) closeBreaker(handler int64) {
 	p.mu.Lock()
 	state := p.handlers[handler]
 	p.mu.Unlock()
+
 	state.breaker.close()
 	p.cfg.Logger.Info().Int64("handler_id", handler).Msg("a breaker closed: another instance has reached the handler")
 	p.Wake()
@@ -330,15 +349,18 @@ func (p *Processor) askForTrials(ctx context.Context) error {
 	if len(pauses) == 0 {
 		return nil
 	}
+
 	timeout, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
 	allowed, err := p.cfg.Breakers.AllowTrials(timeout, pauses)
 	if err != nil {
 		return err
 	}
+
 	for _, id := range allowed {
 		p.hasten(ctx, id, inbox.Place{}, 1) // a trial needs a due delivery, and the next retry may be far off
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, id := range allowed {
@@ -353,12 +375,14 @@ func (p *Processor) askForTrials(ctx context.Context) error {
 func (p *Processor) openBreakers() (open []inbox.OpenBreaker, anyBreaker bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	p.cfg.Metrics.breakers.Reset()
 	for _, h := range p.cfg.Snapshots.Current().Handlers {
 		state := p.handlers[h.ID]
 		if h.Breaker.Failures == 0 || state == nil {
 			continue
 		}
+
 		anyBreaker = true
 		gauge := p.cfg.Metrics.breakers.WithLabelValues(h.Name)
 		gauge.Set(0)

@@ -27,6 +27,7 @@ func (p *Processor) claimLoop(ctx, workCtx context.Context) {
 	poll := pollMin
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -43,8 +44,10 @@ func (p *Processor) claimLoop(ctx, workCtx context.Context) {
 				p.rotation.left = len(p.cfg.Snapshots.Current().Handlers)
 			}
 		}
+
 		started := time.Now()
 		claimed, more := p.claim(ctx, workCtx)
+
 		wait := poll
 		switch {
 		case more:
@@ -55,6 +58,7 @@ func (p *Processor) claimLoop(ctx, workCtx context.Context) {
 		default:
 			poll = min(poll*2, p.cfg.PollMax)
 		}
+
 		// Back-to-back claims would get only one or two rows each. A short pause lets deliveries accumulate.
 		if rest := claimInterval - time.Since(started); rest > 0 {
 			select {
@@ -63,6 +67,7 @@ func (p *Processor) claimLoop(ctx, workCtx context.Context) {
 			case <-time.After(rest):
 			}
 		}
+
 		timer.Reset(wait)
 	}
 }
@@ -73,6 +78,7 @@ func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
 	snapshot := p.cfg.Snapshots.Current()
 	started := time.Now()
 	wants, past, more := p.wants(workCtx, snapshot, started)
+
 	for _, w := range past {
 		p.claimPast(ctx, workCtx, snapshot, w)
 	}
@@ -80,6 +86,7 @@ func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
 		p.cfg.Metrics.claimTurn.SetToCurrentTime()
 		return false, more
 	}
+
 	claims, now, err := p.runClaim(ctx, wants)
 	if err != nil {
 		p.rotation.skips = 0 // don't skip the next claim: it releases any rows that this one committed
@@ -87,6 +94,7 @@ func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
 		p.polls.fail(wants, err)
 		return false, false
 	}
+
 	p.cfg.Metrics.claimTurn.SetToCurrentTime()
 	p.cfg.Metrics.claimLatency.Observe(time.Since(started).Seconds())
 
@@ -94,6 +102,7 @@ func (p *Processor) claim(ctx, workCtx context.Context) (claimed, more bool) {
 	if p.distribute(b, wants) {
 		more = true
 	}
+
 	if len(claims) == 0 {
 		return false, more
 	}
@@ -202,6 +211,7 @@ func (p *Processor) distribute(b *batch, wants []inbox.Want) (more bool) {
 	for _, c := range b.claims {
 		found[c.Handler] = append(found[c.Handler], c)
 	}
+
 	for _, w := range wants {
 		state := p.handlers[w.HandlerID]
 		got := found[w.HandlerID]
@@ -211,6 +221,7 @@ func (p *Processor) distribute(b *batch, wants []inbox.Want) (more bool) {
 		if len(got) > 0 {
 			b.add(w.HandlerID, state)
 		}
+
 		tenantMayHaveMore := w.TenantRate > 0 && len(got) > 0 // a tenant gets only its share of one claim
 		more = more || full || tenantMayHaveMore
 	}

@@ -18,8 +18,10 @@ func (p *Processor) claimNext(results []inbox.Result) (recorded func([]inbox.Rec
 	snapshot := p.cfg.Snapshots.Current()
 	started := time.Now()
 	token := newToken()
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	reservations := make(map[int64]*reservation)
 	for i := range results {
 		r := &results[i]
@@ -31,10 +33,12 @@ func (p *Processor) claimNext(results []inbox.Result) (recorded func([]inbox.Rec
 	if len(reservations) == 0 || !p.expressOpen {
 		return func([]inbox.Recorded) {}
 	}
+
 	workCtx := p.workCtx
 	p.attempts.Add(1)
 	return func(recorded []inbox.Recorded) {
 		defer p.attempts.Done()
+
 		b := &batch{snapshot: snapshot, states: make(map[int64]*handlerState), claimedAt: started}
 		for _, r := range recorded {
 			if c := r.Next; c != nil {
@@ -43,6 +47,7 @@ func (p *Processor) claimNext(results []inbox.Result) (recorded func([]inbox.Rec
 			}
 		}
 		p.returnUnused(reservations)
+
 		if len(b.claims) > 0 {
 			p.start(workCtx, b)
 		}

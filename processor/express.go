@@ -32,19 +32,24 @@ func (p *Processor) openExpress(workCtx context.Context, expressOpen bool) {
 func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) (stored func([]inbox.Stored)) {
 	started := time.Now()
 	token := newToken()
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	reservations := p.reserve(snapshot, messages, token)
 	if !p.expressOpen { // Run may already be in attempts.Wait, and calling Add at that point would be a race
 		return func([]inbox.Stored) {}
 	}
+
 	workCtx := p.workCtx
 	p.attempts.Add(1)
 	return func(stored []inbox.Stored) {
 		defer p.attempts.Done()
+
 		b := &batch{snapshot: snapshot, states: make(map[int64]*handlerState), claimedAt: started}
 		read := b.addStored(messages, stored, reservations, token)
 		p.returnUnused(reservations)
+
 		if len(b.claims) > 0 {
 			p.cfg.Metrics.transitions.WithLabelValues(string(inbox.Processing)).Add(float64(len(b.claims)))
 			p.attempts.Go(func() { p.dispatch(workCtx, b, read) })
@@ -75,6 +80,7 @@ func (p *Processor) reserveOne(reservations map[int64]*reservation, h *inbox.Han
 		e = p.newReservation(h, token)
 		reservations[h.ID] = e
 	}
+
 	if e.state == nil || !e.state.slotQueue.reserve() {
 		return nil
 	}
@@ -116,6 +122,7 @@ func (b *batch) addStored(
 			if r.ClaimSeq == 0 {
 				continue
 			}
+
 			b.now = m.ReceivedAt
 			claimed[m.ID] = &m
 			claim := inbox.Claim{

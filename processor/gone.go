@@ -60,6 +60,7 @@ func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Resul
 	if r.Verdict == inbox.VerdictDone && h.PassRejected {
 		d.checkedAt.Store(time.Now().Unix())
 	}
+
 	if p.cfg.Gone == nil || !r.Gone || r.Verdict != inbox.VerdictRetry {
 		return
 	}
@@ -67,6 +68,7 @@ func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Resul
 		r.Uncounted = true
 		return
 	}
+
 	within := goneWindow
 	switch first := d.first.Load(); {
 	case h.PassRejected:
@@ -88,6 +90,7 @@ func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Resul
 	case !d.first.CompareAndSwap(nil, &goneAnswer{at: time.Now(), message: r.Message}):
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), recordTimeout) // a shutdown must not cancel it
 	defer cancel()
 	reason := fmt.Sprintf("it answered %d to message %s", http.StatusGone, inbox.FormatMessage(r.Message))
@@ -97,6 +100,7 @@ func (p *Processor) detectGone(h *inbox.Handler, d *goneDetector, r *inbox.Resul
 		p.cfg.Logger.Warn().Str("handler", h.Name).Err(err).Func(spans.Log(r.Traceparent)).
 			Msg("can't pause a handler that answered 410")
 	}
+
 	if gone {
 		d.goneVersion.Store(h.UpdatedAt.UnixNano())
 		r.Uncounted = true

@@ -79,6 +79,7 @@ func NewBasicMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 		slots: &slotsGauge{desc: prometheus.NewDesc(prefix+"_handler_slots",
 			"Requests that this instance may now have in flight to a handler with pass_rejected.", []string{by}, nil)},
 	}
+
 	r.MustRegister(m.transitions, m.attempts, m.attemptSeconds, m.claimLatency, m.claimTurn,
 		m.wait, m.endToEnd, m.stale)
 	return m

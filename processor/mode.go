@@ -67,6 +67,7 @@ func (m pullMode) room(h *inbox.Handler, state *handlerState, _ time.Time) (free
 	if state.slotQueue.outstanding.Load() > 0 {
 		return 0, false
 	}
+
 	free = m.p.polls.demand(h.ID)
 	if readLimit := int(state.readLimit.Load()); readLimit > 0 {
 		free = min(free, readLimit)

@@ -42,6 +42,7 @@ func (p *Processor) outgoing(
 	if out == nil {
 		return nil, result
 	}
+
 	stored, err := b.states[c.Handler].sentWriter.write(workCtx, p.cfg.Sent, sentBody(c, out))
 	if result, ok := p.admitStored(workCtx, b, c, out, stored, err); !ok {
 		return nil, result
@@ -62,6 +63,7 @@ func (p *Processor) build(
 	if p.handlerChanged(workCtx, b, c) {
 		return nil, release
 	}
+
 	// Attempts wait for each other's bodies, but only while enough of the lease is left to send the message.
 	ctx, cancel := context.WithDeadline(workCtx, b.claimedAt.Add(h.Lease()-h.Timeout))
 	defer cancel()
@@ -74,9 +76,11 @@ func (p *Processor) build(
 			return out, inbox.Result{}
 		}
 	}
+
 	if errors.Is(err, ctx.Err()) {
 		return nil, release
 	}
+
 	result := inbox.Result{
 		Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassRequest, Error: inbox.ErrorText(err.Error()),
 		Duration: time.Since(started),
@@ -98,6 +102,7 @@ func (p *Processor) handlerChanged(workCtx context.Context, b *batch, c inbox.Cl
 			_ = snapshots.Refresh(ctx) // if the database is unreachable, storing the body reports that
 		})
 	}
+
 	was := b.snapshot.Handler(c.Handler)
 	is := p.cfg.Snapshots.Current().Handler(c.Handler)
 	return is != nil && (is.Transform != was.Transform || !is.UpdatedAt.Equal(was.UpdatedAt))
@@ -119,6 +124,7 @@ func (p *Processor) admitStored(
 			Msg("can't store the body of an attempt")
 		return result, false
 	}
+
 	leaseTooShort := h.Lease()-time.Since(b.claimedAt) < h.Timeout
 	if !slices.Contains(stored, c.DeliveryID) || leaseTooShort || p.mustWait(b, c.Handler) {
 		return inbox.Result{Claim: c, Verdict: inbox.VerdictRelease}, false
@@ -139,17 +145,20 @@ func (p *Processor) outgoingPulled(workCtx context.Context, b *batch, deliveries
 		size    int
 		started = time.Now()
 	)
+
 	for i, d := range deliveries {
 		if i > 0 && (size >= maxSentBytes || time.Since(started) > maxBuildTime) {
 			p.finish(b, inbox.Result{Claim: d.Claim, Verdict: inbox.VerdictRelease})
 			continue
 		}
+
 		var result inbox.Result
 		d.Content, result = p.build(workCtx, b, d.Claim, d.Content)
 		if d.Content == nil {
 			p.finish(b, result)
 			continue
 		}
+
 		built = append(built, d)
 		bodies = append(bodies, sentBody(d.Claim, d.Content))
 		size += len(d.Content.Body)
@@ -157,9 +166,11 @@ func (p *Processor) outgoingPulled(workCtx context.Context, b *batch, deliveries
 	if len(built) == 0 {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(workCtx, ClaimTimeout)
 	defer cancel()
 	stored, err := p.cfg.Sent.StoreSent(ctx, bodies)
+
 	return slices.DeleteFunc(built, func(d inbox.Pulled) bool {
 		result, ok := p.admitStored(workCtx, b, d.Claim, d.Content, stored, err)
 		if !ok {

@@ -33,6 +33,7 @@ func (b *breaker) letsPast(now time.Time) (onlyProbe, ok bool) {
 func (b *breaker) letPast(h *inbox.Handler, found bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	pause := retries.UntriedEvery
 	switch {
 	case !found:
@@ -40,6 +41,7 @@ func (b *breaker) letPast(h *inbox.Handler, found bool) {
 	case h.TenantRate > 0:
 		pause = max(pause, time.Duration(min(1/h.TenantRate, 1e6)*float64(time.Second)))
 	}
+
 	b.untriedAt = time.Now().Add(pause)
 }
 
@@ -59,6 +61,7 @@ func (p *Processor) claimPast(ctx, workCtx context.Context, snapshot *inbox.Snap
 	if !ok {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ClaimTimeout) // see runClaim
 	defer cancel()
 	started := time.Now()
@@ -67,12 +70,14 @@ func (p *Processor) claimPast(ctx, workCtx context.Context, snapshot *inbox.Snap
 	if err != nil {
 		p.cfg.Logger.Warn().Err(err).Msg("can't claim deliveries; retrying")
 	}
+
 	if !w.onlyProbe {
 		state.breaker.letPast(snapshot.Handler(w.HandlerID), len(claims) > 0)
 	}
 	if len(claims) == 0 {
 		return
 	}
+
 	state.slotQueue.claimed(len(claims), false)
 	state.rateBudget.claimed(len(claims), false)
 	p.start(workCtx, &batch{

@@ -60,6 +60,7 @@ func (ps *polls) queue(h *inbox.Handler) *pollQueue {
 		q = &pollQueue{name: h.Name}
 		ps.queues[h.ID] = q
 	}
+
 	q.active = true
 	return q
 }
@@ -75,9 +76,11 @@ func (ps *polls) touch(h *inbox.Handler) {
 func (ps *polls) add(h *inbox.Handler, p *poll) (only bool, err error) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
+
 	if ps.count >= maxPolls {
 		return false, inbox.ErrTooManyPolls
 	}
+
 	q := ps.queue(h)
 	q.waiting = append(q.waiting, p)
 	ps.count++
@@ -88,10 +91,12 @@ func (ps *polls) add(h *inbox.Handler, p *poll) (only bool, err error) {
 func (ps *polls) remove(handler int64, p *poll) bool {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
+
 	q := ps.queues[handler]
 	if q == nil {
 		return false
 	}
+
 	i := slices.Index(q.waiting, p)
 	if i >= 0 {
 		q.waiting = slices.Delete(q.waiting, i, i+1)
@@ -104,14 +109,17 @@ func (ps *polls) remove(handler int64, p *poll) bool {
 func (ps *polls) demand(handler int64) (n int) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
+
 	q := ps.queues[handler]
 	if q == nil || len(q.waiting) == 0 {
 		return 0
 	}
+
 	room := q.waiting[0].share.Room(ps.wake) // the polls of a handler have the same owner
 	if room == 0 {
 		return 0
 	}
+
 	average := max(q.average, 1)
 	most := min(max(room/average, 1), maxPullClaim)
 	for _, p := range q.waiting {
@@ -128,10 +136,12 @@ func (ps *polls) demand(handler int64) (n int) {
 func (ps *polls) reserve(handler int64, heads []browse.Head) (n int) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
+
 	q := ps.queues[handler]
 	if q == nil {
 		return 0
 	}
+
 	bodies := make([]int, len(heads))
 	sizes := make([]int, len(heads))
 	total := 0
@@ -141,6 +151,7 @@ func (ps *polls) reserve(handler int64, heads []browse.Head) (n int) {
 		total += sizes[i]
 	}
 	q.average = total / len(heads)
+
 	for _, p := range q.waiting {
 		if n == len(heads) {
 			break
@@ -160,10 +171,12 @@ func (ps *polls) reserve(handler int64, heads []browse.Head) (n int) {
 func (ps *polls) answer(handler int64, deliveries []inbox.Pulled) (rest []inbox.Pulled) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
+
 	q := ps.queues[handler]
 	if q == nil {
 		return deliveries
 	}
+
 	bodies := make([]int, len(deliveries))
 	total := 0
 	for i, d := range deliveries {
@@ -173,6 +186,7 @@ func (ps *polls) answer(handler int64, deliveries []inbox.Pulled) (rest []inbox.
 	if len(deliveries) > 0 && len(q.waiting) > 0 && !q.waiting[0].reserved { // the store has no sizes
 		q.average = total / len(deliveries)
 	}
+
 	answered := 0
 	for _, p := range q.waiting {
 		if len(deliveries) == 0 {
@@ -183,6 +197,7 @@ func (ps *polls) answer(handler int64, deliveries []inbox.Pulled) (rest []inbox.
 			p.share.Set(0)
 			continue
 		}
+
 		// The answer can differ from the reservation, because polls have left, or bodies were built.
 		n := countFitting(bodies, p.limit)
 		size := 0
@@ -190,10 +205,12 @@ func (ps *polls) answer(handler int64, deliveries []inbox.Pulled) (rest []inbox.
 			size += len(d.Content.Body) + len(d.Content.Headers)
 		}
 		p.share.Set(size)
+
 		p.answer <- pollAnswer{deliveries: slices.Clone(deliveries[:n])} // a slow worker must not keep the others' bodies
 		deliveries, bodies = deliveries[n:], bodies[n:]
 		answered++
 	}
+
 	q.waiting = slices.Delete(q.waiting, 0, answered)
 	ps.count -= answered
 	return deliveries
@@ -215,6 +232,7 @@ func countFitting(sizes []int, limit int) int {
 func (ps *polls) fail(wants []inbox.Want, err error) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
+
 	for _, w := range wants {
 		if q := ps.queues[w.HandlerID]; q != nil {
 			for _, p := range q.waiting {
@@ -230,6 +248,7 @@ func (ps *polls) fail(wants []inbox.Want, err error) {
 func (ps *polls) toNote(now time.Time) (handlers []int64) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
+
 	for id, q := range ps.queues {
 		switch {
 		case now.Sub(q.notedAt) < noteInterval:
@@ -248,6 +267,7 @@ func (ps *polls) toNote(now time.Time) (handlers []int64) {
 func (ps *polls) counts() map[string]int {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
+
 	counts := make(map[string]int, len(ps.queues))
 	for _, q := range ps.queues {
 		counts[q.name] += len(q.waiting)

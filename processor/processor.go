@@ -129,6 +129,7 @@ func New(cfg Config) *Processor {
 	if cfg.Serves == nil {
 		cfg.Serves = func(*inbox.Handler) bool { return true }
 	}
+
 	p := &Processor{
 		cfg: cfg, wake: make(chan struct{}, 1), recorder: newRecorder(cfg),
 		handlers: make(map[int64]*handlerState), grants: make(chan []inbox.Pace, 1),
@@ -137,6 +138,7 @@ func New(cfg Config) *Processor {
 	p.recorder.lanesAdvanced = p.Wake
 	p.recorder.claimNext = p.claimNext
 	p.polls.wake = p.Wake
+
 	cfg.Metrics.slots.of.Store(p)
 	if watcher, ok := cfg.Store.(optional.SlotWatcher); ok {
 		watcher.WatchSlots(p.reportSlots)
@@ -158,10 +160,12 @@ func (p *Processor) Run(ctx context.Context) error {
 	// Attempts may continue for the drain time after ctx ends. Recording continues until after the last attempt.
 	workCtx, cancelWork := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancelWork()
+
 	var recording sync.WaitGroup
 	recordCtx, stopRecording := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopRecording()
 	recording.Go(func() { p.recorder.run(recordCtx) })
+
 	if p.cfg.Results != nil {
 		// This task stops after all results are recorded.
 		defer periodic.Start(context.WithoutCancel(ctx), p.cfg.Logger, periodic.Task{

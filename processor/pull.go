@@ -45,6 +45,7 @@ func (p *Processor) Pull(ctx context.Context, h *inbox.Handler, limit int, wait 
 	if only { // otherwise the claim loop already claims for this handler
 		p.Wake()
 	}
+
 	started := time.Now()
 	stopped := p.stopped
 	timeout := time.NewTimer(max(wait, minWait))
@@ -60,6 +61,7 @@ func (p *Processor) Pull(ctx context.Context, h *inbox.Handler, limit int, wait 
 		case <-timeout.C:
 		case <-ctx.Done():
 		}
+
 		if p.polls.remove(h.ID, waiting) {
 			return nil, nil
 		}
@@ -82,9 +84,11 @@ func (p *Processor) handOut(workCtx context.Context, b *batch, h *inbox.Handler,
 		}
 		deliveries = append(deliveries, inbox.Pulled{Claim: c, Source: b.sourceName(c), Content: messages[c.Message]})
 	}
+
 	if h.BuildsBody() {
 		deliveries = p.outgoingPulled(workCtx, b, deliveries)
 	}
+
 	traced := p.traceHandOut(h, deliveries)
 	if err := p.cfg.Signer.Sign(h, deliveries); err != nil {
 		for _, d := range deliveries {
@@ -98,15 +102,18 @@ func (p *Processor) handOut(workCtx context.Context, b *batch, h *inbox.Handler,
 		traced.end(0, inbox.Result{Verdict: inbox.VerdictRetry, Class: inbox.ClassRequest})
 		deliveries, traced = nil, nil
 	}
+
 	state := b.states[h.ID]
 	if generation, ok := b.generations[h.ID]; ok && len(deliveries) > 0 {
 		state.breaker.handedOut(generation, deliveries[0].Claim)
 	}
+
 	rest := p.polls.answer(h.ID, deliveries)
 	traced.end(len(deliveries)-len(rest), inbox.Result{Verdict: inbox.VerdictRelease})
 	for _, d := range rest {
 		p.finish(b, inbox.Result{Claim: d.Claim, Verdict: inbox.VerdictRelease})
 	}
+
 	state.slotQueue.outstanding.Add(int64(len(rest) - len(deliveries)))
 	if p.polls.demand(h.ID) > 0 {
 		p.Wake()
@@ -133,6 +140,7 @@ func (p *Processor) beginWorkerCall(ctx context.Context, h *inbox.Handler) (_ co
 	case <-ctx.Done():
 		return nil, nil, ctx.Err()
 	}
+
 	// A worker that hangs up must not cancel the statement: its work is done.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	return ctx, func() { cancel(); <-p.workerCalls }, nil
@@ -144,6 +152,7 @@ func (p *Processor) noteWorkers(ctx context.Context) error {
 	if len(handlers) == 0 && !periodic.Failing(ctx, "workers") { // only a statement can end a failure
 		return nil
 	}
+
 	if err := p.cfg.Pulls.NotePolls(ctx, handlers); err != nil {
 		return err
 	}

@@ -40,6 +40,7 @@ func (b *breaker) pulledTrial() (trial inbox.ClaimRef, generation int, ok bool) 
 // trial, and the success of a delivery that was claimed after the latest failure.
 func (b *breaker) reported(settings inbox.Breaker, r *inbox.Result) (changed bool) {
 	b.slots(1, settings) // applies changed settings
+
 	b.mu.Lock()
 	generation := b.generation
 	isTrial := b.trying && b.trial == inbox.ClaimRef{DeliveryID: r.DeliveryID, Token: r.Token}
@@ -52,6 +53,7 @@ func (b *breaker) reported(settings inbox.Breaker, r *inbox.Result) (changed boo
 		counts = claimedSinceFailure && known && !failed
 	}
 	b.mu.Unlock()
+
 	return counts && b.finished(generation, r)
 }
 
@@ -63,14 +65,17 @@ func (p *Processor) followTrials(ctx context.Context, handlers []int64) error {
 		if h == nil || breaker == nil {
 			continue
 		}
+
 		trial, generation, ok := breaker.pulledTrial()
 		if !ok {
 			continue
 		}
+
 		claims, _, err := p.cfg.Pulls.Claims(ctx, []inbox.ClaimRef{trial})
 		if err != nil {
 			return err
 		}
+
 		r := inbox.Result{Verdict: inbox.VerdictRelease}
 		switch claims[trial.DeliveryID].Status {
 		case inbox.Processing:
@@ -81,6 +86,7 @@ func (p *Processor) followTrials(ctx context.Context, handlers []int64) error {
 			r.Verdict = inbox.VerdictRetry
 			r.Error = "the latest trial failed, or its lease expired"
 		}
+
 		if breaker.finished(generation, &r) {
 			p.logBreaker(breaker, h.Name, &r)
 		}

@@ -24,6 +24,7 @@ func (p *Processor) releaseSurplus(ctx context.Context, b *batch) error {
 	if !ok {
 		return nil
 	}
+
 	var pulled []inbox.Claim
 	for _, c := range b.claims {
 		if b.snapshot.Handler(c.Handler).Pull {
@@ -33,10 +34,12 @@ func (p *Processor) releaseSurplus(ctx context.Context, b *batch) error {
 	if len(pulled) == 0 {
 		return nil
 	}
+
 	heads, err := store.MessageHeads(ctx, spanOf(pulled))
 	if err != nil {
 		return err
 	}
+
 	wanted := make(map[int64][]browse.Head) // by handler
 	for _, c := range pulled {
 		wanted[c.Handler] = append(wanted[c.Handler], heads[c.Message])
@@ -45,6 +48,7 @@ func (p *Processor) releaseSurplus(ctx context.Context, b *batch) error {
 	for handler, heads := range wanted {
 		left[handler] = p.polls.reserve(handler, heads)
 	}
+
 	b.claims = slices.DeleteFunc(b.claims, func(c inbox.Claim) bool {
 		n, isPulled := left[c.Handler]
 		if n > 0 {
@@ -63,6 +67,7 @@ func (p *Processor) eventsOf(ctx context.Context, claims []inbox.Claim) (map[int
 	if !ok {
 		return p.cfg.Store.Messages(ctx, claims)
 	}
+
 	heads, err := store.MessageHeads(ctx, spanOf(claims))
 	messages := make(map[int64]*inbox.Message, len(heads))
 	for id, head := range heads {

@@ -16,10 +16,12 @@ func (p *Processor) Report(ctx context.Context, h *inbox.Handler, reports []inbo
 		return nil, err
 	}
 	defer end()
+
 	refs := make([]inbox.ClaimRef, len(reports))
 	for i, r := range reports {
 		refs[i] = r.ClaimRef
 	}
+
 	b := &batch{snapshot: p.cfg.Snapshots.Current(), claimedAt: time.Now()}
 	claims, now, err := p.cfg.Pulls.Claims(ctx, refs)
 	if err != nil {
@@ -39,10 +41,12 @@ func (p *Processor) Report(ctx context.Context, h *inbox.Handler, reports []inbo
 	if len(results) == 0 {
 		return lost, nil
 	}
+
 	p.traceReports(ctx, b, h, results, claims)
 	if err := p.applyPolicy(ctx, b, h, results, claims); err != nil {
 		return nil, err
 	}
+
 	recorded, err := p.cfg.Store.Record(ctx, p.cfg.Owner, results)
 	if err != nil {
 		return nil, err
@@ -58,6 +62,7 @@ func resultOf(h *inbox.Handler, report inbox.Report, c inbox.StoredClaim, now ti
 	if c.Status == inbox.Processing {
 		r.Duration = max(now.Sub(c.ClaimedAt), 0)
 	}
+
 	word := "retry"
 	switch {
 	case r.Verdict == inbox.VerdictDone, r.Verdict == inbox.VerdictRelease:
@@ -81,6 +86,7 @@ func resultOf(h *inbox.Handler, report inbox.Report, c inbox.StoredClaim, now ti
 	if r.Class == inbox.ClassResult {
 		r.AskedFor = r.Delay
 	}
+
 	r.Error = "the worker reported " + word
 	if report.Reason != "" {
 		r.Error = inbox.ErrorText(r.Error + ": " + report.Reason)
@@ -107,16 +113,19 @@ func (p *Processor) applyPolicy(
 			return fmt.Errorf("read the event times of finished deliveries: %w", err)
 		}
 	}
+
 	breaker := p.breakerOf(h.ID)
 	for i := range results {
 		r := &results[i]
 		if claims[r.DeliveryID].Status != inbox.Processing {
 			continue
 		}
+
 		if breaker != nil && h.Breaker.Failures > 0 && breaker.reported(h.Breaker, r) {
 			p.logBreaker(breaker, h.Name, r)
 			p.Wake()
 		}
+
 		switch r.Verdict {
 		case inbox.VerdictDone:
 			r.InOrder = h.InOrder(messages[r.Message])
@@ -145,9 +154,11 @@ func (p *Processor) countReported(
 		default:
 			p.countAttempt(b, h, &r)
 		}
+
 		results[n], recorded[n] = r, recorded[i]
 		n++
 	}
+
 	p.recorder.count(results[:n], recorded[:n])
 	if due {
 		p.Wake()

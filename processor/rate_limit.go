@@ -38,6 +38,7 @@ func (p *rateBudget) ask(free int, rate float64, backlog bool) int {
 	if p.left > 0 || time.Now().Before(p.askAt) {
 		return 0
 	}
+
 	p.wanted = 1 // without a backlog, there may be nothing to deliver
 	if backlog {
 		p.wanted = max(free, int(rate*grantInterval.Seconds()))
@@ -87,6 +88,7 @@ func (p *Processor) requestGrants(workCtx context.Context, asks []inbox.PaceAsk)
 func (p *Processor) fetchGrants(ctx context.Context, asks []inbox.PaceAsk) {
 	ctx, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
+
 	grants, err := p.cfg.Paces.Pace(ctx, asks)
 	if err != nil {
 		p.cfg.Logger.Warn().Err(err).Msg("can't check rate limits; deliveries to handlers with a rate limit wait")
@@ -94,6 +96,7 @@ func (p *Processor) fetchGrants(ctx context.Context, asks []inbox.PaceAsk) {
 			grants = append(grants, inbox.Pace{HandlerID: a.HandlerID, Next: pollMin})
 		}
 	}
+
 	p.grants <- grants
 	p.Wake()
 }

@@ -40,12 +40,15 @@ func (t *resultCounter) add(batch []inbox.Result, recorded []inbox.Recorded) {
 	if t.store == nil {
 		return
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	for i, rec := range recorded {
 		if rec.Stale || batch[i].Verdict == inbox.VerdictRelease {
 			continue
 		}
+
 		n := t.entry(batch[i].SourceID, batch[i].DeliveryID.Handler)
 		switch rec.Status {
 		case inbox.Done:
@@ -55,6 +58,7 @@ func (t *resultCounter) add(batch []inbox.Result, recorded []inbox.Recorded) {
 		default:
 			n.Failed++
 		}
+
 		unanswered := rec.Status != inbox.Done && !retries.Classify(&batch[i]).IsAnswer()
 		t.appendRecent(n.HandlerID, resultLetter(&batch[i], rec.Status), unanswered)
 	}
@@ -78,6 +82,7 @@ func (t *resultCounter) appendRecent(handler int64, results string, unanswered b
 	if results == "" {
 		return
 	}
+
 	if t.recent == nil {
 		t.recent = make(map[int64]recentResults)
 	}
@@ -111,10 +116,12 @@ func (t *resultCounter) flush(ctx context.Context) error {
 	if len(counts) == 0 {
 		return nil
 	}
+
 	err := t.store.CountResults(ctx, counts)
 	if err == nil {
 		return nil
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, n := range counts {
@@ -122,6 +129,7 @@ func (t *resultCounter) flush(ctx context.Context) error {
 		sum.Done += n.Done
 		sum.Failed += n.Failed
 		sum.Parked += n.Parked
+
 		newer := t.recent[n.HandlerID]
 		delete(t.recent, n.HandlerID)
 		t.appendRecent(n.HandlerID, n.Recent, n.Unanswered)

@@ -34,11 +34,13 @@ func (p *Processor) skipRotation(ctx context.Context) bool {
 	if p.cfg.Due == nil || p.rotation.left > 0 || len(snapshot.Handlers) <= maxIdlePerClaim {
 		return false
 	}
+
 	p.rotation.skips--
 	if p.rotation.skips < 0 {
 		p.rotation.skips = maxSkippedRotations
 		return false
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
 	due, err := p.cfg.Due.DueHandlers(ctx) // on an error the rotation runs, and its claim logs the problem
@@ -56,6 +58,7 @@ func (r *rotation) part(handlers int) (in func(i int) bool) {
 		r.left = 0
 		return func(int) bool { return true }
 	}
+
 	from := r.next % handlers
 	r.next = from + maxIdlePerClaim
 	r.left -= maxIdlePerClaim

@@ -35,6 +35,7 @@ func (w *sentWriter) write(workCtx context.Context, store SentStore, body inbox.
 	b.once.Do(func() {
 		w.writing.Lock()
 		defer w.writing.Unlock()
+
 		w.seal(b)
 		ctx, cancel := context.WithTimeout(workCtx, ClaimTimeout)
 		defer cancel()
@@ -47,6 +48,7 @@ func (w *sentWriter) write(workCtx context.Context, store SentStore, body inbox.
 func (w *sentWriter) add(body inbox.SentBody) *sentBatch {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if w.next == nil || w.next.size >= maxSentBytes {
 		w.next = &sentBatch{}
 	}

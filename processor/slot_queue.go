@@ -45,6 +45,7 @@ func (l *slotQueue) capacity(slots int, now time.Time) int {
 		l.prefetch = min(maxPrefetch, int(float64(l.results.Swap(0))*prefetchWindow.Seconds()/elapsed.Seconds()))
 		l.countedAt = now
 	}
+
 	limit := int64(slots + l.prefetch)
 	l.limit.Store(limit)
 	return int(limit - l.outstanding.Load())
@@ -73,6 +74,7 @@ func (l *slotQueue) reserve() bool {
 	if l.moreReady.Load() {
 		limit /= 2
 	}
+
 	if l.outstanding.Add(1) <= limit {
 		return true
 	}
@@ -87,6 +89,7 @@ func (l *slotQueue) finished() (delay time.Duration, ok bool) {
 	l.results.Add(1)
 	outstanding := l.outstanding.Add(-1)
 	limit := l.limit.Load()
+
 	switch {
 	case !l.wakeAtHalf.Load():
 		return 0, false

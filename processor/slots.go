@@ -17,6 +17,7 @@ func (s *handlerState) concurrency(h *inbox.Handler) int {
 	if !h.PassRejected {
 		return h.Concurrency
 	}
+
 	s.limitMu.Lock()
 	defer s.limitMu.Unlock()
 	if rises(h) {
@@ -37,6 +38,7 @@ func (s *handlerState) slots(h *inbox.Handler) int {
 func (p *Processor) send(ctx context.Context, b *batch, c inbox.Claim, m *inbox.Message) inbox.Result {
 	h := b.snapshot.Handler(c.Handler)
 	state := b.states[c.Handler]
+
 	request := state.begin(h, m)
 	result := p.forward(ctx, h, b.sourceName(c), c, m)
 	if setback := state.observe(h, request, &result); setback != "" {
@@ -59,12 +61,15 @@ func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inb
 	if !h.PassRejected {
 		return ""
 	}
+
 	s.limitMu.Lock()
 	defer s.limitMu.Unlock()
+
 	now := time.Now()
 	if r.Verdict != inbox.VerdictRelease {
 		s.limit.Observe(h, r, s.slotQueue.outstanding.Load() > 1, now)
 	}
+
 	if !rises(h) {
 		return ""
 	}
@@ -76,6 +81,7 @@ func (p *Processor) pauseSlot(state *handlerState, failure *inbox.Result) {
 	state.limitMu.Lock()
 	pause := state.rise.Pause(failure, time.Now())
 	state.limitMu.Unlock()
+
 	if pause > 0 {
 		select {
 		case <-time.After(pause):
@@ -88,6 +94,7 @@ func (p *Processor) pauseSlot(state *handlerState, failure *inbox.Result) {
 func (p *Processor) presentSlots() map[*inbox.Handler]int {
 	snapshot := p.cfg.Snapshots.Current()
 	present := make(map[*inbox.Handler]int)
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for id, state := range p.handlers {
@@ -103,6 +110,7 @@ func (p *Processor) reportSlots() (lowered map[int64]int, rising map[int64]tally
 	lowered = make(map[int64]int)
 	rising = make(map[int64]tally.Rise)
 	present := p.presentSlots()
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for h, slots := range present {

@@ -113,6 +113,7 @@ func describeRequest(span trace.Span, h *inbox.Handler, c inbox.Claim) {
 	if err != nil {
 		return
 	}
+
 	full := u.Scheme + "://" + u.Host + "/"
 	if len(u.Path) > 1 || u.RawQuery != "" {
 		full += spans.Redacted
@@ -121,6 +122,7 @@ func describeRequest(span trace.Span, h *inbox.Handler, c inbox.Claim) {
 	if u.Scheme == "https" {
 		port = 443
 	}
+
 	span.SetAttributes(append(spans.Server(u.Host, port), semconv.HTTPRequestMethodPost, semconv.URLFull(full))...)
 	if c.RetryCount > 0 {
 		span.SetAttributes(semconv.HTTPRequestResendCount(c.RetryCount))
@@ -169,6 +171,7 @@ func (p *Processor) traceHandOut(h *inbox.Handler, deliveries []inbox.Pulled) (a
 	if p.cfg.Tracer == nil {
 		return nil
 	}
+
 	for i := range deliveries {
 		d := &deliveries[i]
 		_, span := p.startAttempt(context.Background(), h, d.Source, &d.Claim, d.Content)
@@ -197,6 +200,7 @@ func (p *Processor) traceReports(
 	if p.cfg.Tracer == nil {
 		return
 	}
+
 	var failed []*inbox.Result
 	var wanted []inbox.Claim
 	for i := range results {
@@ -208,6 +212,7 @@ func (p *Processor) traceReports(
 	if len(failed) == 0 {
 		return
 	}
+
 	// The results must still be recorded in ctx's time if the messages are slow to read.
 	ctx, cancel := context.WithTimeout(ctx, traceReadTimeout)
 	defer cancel()
@@ -216,12 +221,14 @@ func (p *Processor) traceReports(
 		p.cfg.Logger.Warn().Err(err).Str("handler", h.Name).Msg("can't read the traces of a worker's failed deliveries")
 		return
 	}
+
 	to := ownDestination(h)
 	for _, r := range failed {
 		m := messages[r.Message]
 		if m == nil {
 			continue
 		}
+
 		_, span := p.cfg.Tracer.Start(withReceipt(ctx, m), to.SpanName(spans.Settle),
 			trace.WithAttributes(to.Attributes(spans.Settle)...))
 		r.Traceparent = spans.Traceparent(span)

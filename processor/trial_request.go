@@ -28,6 +28,7 @@ func (b *breaker) request(at time.Time) {
 // failedRequests returns the times of the requests whose trials have failed, by handler id.
 func (p *Processor) failedRequests() map[int64]time.Time {
 	failed := make(map[int64]time.Time)
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for id, state := range p.handlers {
@@ -47,12 +48,14 @@ func (p *Processor) serveTrialRequests(ctx context.Context) error {
 	if !ok {
 		return nil
 	}
+
 	timeout, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
 	requests, err := store.TrialRequests(timeout, p.cfg.Owner, p.failedRequests())
 	if len(requests) == 0 {
 		return err
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for id, at := range requests {
