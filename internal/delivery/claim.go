@@ -95,7 +95,9 @@ func (s *Store) Claim(
 		leases   = make([]time.Duration, len(wants))
 	)
 	for i, w := range wants {
-		handlers[i], free[i], leases[i] = w.HandlerID, int32(w.Free), w.Lease
+		handlers[i] = w.HandlerID
+		free[i] = int32(w.Free)
+		leases[i] = w.Lease
 		bounds[i] = pgtype.Timestamptz{Time: w.Bound, Valid: true}
 		if w.Bound.IsZero() {
 			bounds[i] = pgtype.Timestamptz{InfinityModifier: pgtype.NegativeInfinity, Valid: true}

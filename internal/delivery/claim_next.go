@@ -57,7 +57,9 @@ func (s *laneSteps) advance(batch *pgx.Batch, lanes []inbox.Lane, asking []inbox
 	args := pg.LaneArgs(pg.Column(asking, func(r *inbox.Result) inbox.Lane { return r.Lane() }))
 	args["leases"] = pg.Column(asking, func(r *inbox.Result) time.Duration { return r.Next.Lease })
 	args["limit"] = countedBehind
-	args["token"], args["owner"], s.next.token = uuidOf(next.Token), next.Owner, next.Token
+	args["token"] = uuidOf(next.Token)
+	args["owner"] = next.Owner
+	s.next.token = next.Token
 	batch.Queue(claimNext, args).Query(func(rows pgx.Rows) error {
 		err := s.next.read(rows)
 		s.noneReady = goOn == len(s.next.claims)

@@ -183,7 +183,9 @@ func (s *Store) walkTenants(ctx context.Context, w *inbox.Want) (ready []string,
 	}
 	for from := s.tenantTurns.next(w.HandlerID); ; from = "" {
 		args := bucketArgs(w)
-		args["from"], args["step"], args["free"] = from, tenantStep, w.Free-len(ready)
+		args["from"] = from
+		args["step"] = tenantStep
+		args["free"] = w.Free - len(ready)
 		list, err := queryByIndex(ctx, s.Pool, walkTenants, args, pgx.RowToStructByPos[walked])
 		if err != nil {
 			return nil, err
@@ -210,6 +212,9 @@ func (s *Store) walkTenants(ctx context.Context, w *inbox.Want) (ready []string,
 func (c *tenantClaim) queue(batch *pgx.Batch, owner string, token any) *pgx.QueuedQuery {
 	batch.Queue(lockTenants, pgx.StrictNamedArgs{"handler": c.HandlerID})
 	args := bucketArgs(&c.Want)
-	args["tenants"], args["lease"], args["owner"], args["token"] = c.tenants, c.Lease, owner, token
+	args["tenants"] = c.tenants
+	args["lease"] = c.Lease
+	args["owner"] = owner
+	args["token"] = token
 	return batch.Queue(ClaimOfTenants, args)
 }

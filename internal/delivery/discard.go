@@ -36,7 +36,8 @@ func End(
 		action = inbox.DeliveryDone
 	}
 	args := r.auditArgs(action, shownArgs(shown, from...))
-	args["result"], args["error"] = string(result), inbox.ErrorText(r.By.Reason)
+	args["result"] = string(result)
+	args["error"] = inbox.ErrorText(r.By.Reason)
 	args["deleted_handlers"] = r.Job == 0 // a job leaves their deliveries to DiscardOrphans
 	err = InLanesOf(ctx, tx, idsOf(shown), func() (err error) {
 		rows, _ := pg.QueryKept(ctx, tx, lockShown+endChosen, args)

@@ -60,7 +60,9 @@ func BlockedKeys(
 			next = k.Lane
 		}
 		if err == nil && head != nil {
-			k.Head, k.ReceivedAt, k.NextRetryTime = *head, *received, pg.OrZero(due)
+			k.Head = *head
+			k.ReceivedAt = *received
+			k.NextRetryTime = pg.OrZero(due)
 			k.OrderingKey = pg.WithoutTenant(k.OrderingKey)
 			k.Waiting.AtLeast = k.Waiting.N == blockedCount
 			keys = append(keys, k)

@@ -76,13 +76,20 @@ func (s *Store) Overtaken(
 	keys := make([]string, len(claims))
 	times := make([]time.Time, len(claims))
 	for i, c := range claims {
-		ids[i], handlers[i], sources[i] = c.Message, c.Handler, c.SourceID
-		keys[i], times[i] = events[i].Key, events[i].EventTime
+		ids[i] = c.Message
+		handlers[i] = c.Handler
+		sources[i] = c.SourceID
+		keys[i] = events[i].Key
+		times[i] = events[i].EventTime
 		if c.ReceivedAt.Before(since) {
 			since = c.ReceivedAt
 		}
 	}
-	args["ids"], args["handlers"], args["sources"], args["keys"], args["event_times"] = ids, handlers, sources, keys, times
+	args["ids"] = ids
+	args["handlers"] = handlers
+	args["sources"] = sources
+	args["keys"] = keys
+	args["event_times"] = times
 	rows, _ := pg.QueryKept(ctx, s.Pool, mayBeOvertaken, args)
 	suspect, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[bool])
 	if err != nil {
@@ -92,7 +99,8 @@ func (s *Store) Overtaken(
 	if !suspect {
 		return late, nil
 	}
-	args["since"], args["per_tenant"] = since.Add(-pg.LedgerSlack), len(tenants) > 0
+	args["since"] = since.Add(-pg.LedgerSlack)
+	args["per_tenant"] = len(tenants) > 0
 	rows, _ = s.Pool.Query(ctx, readOvertaken, pg.Planned, args)
 	var (
 		id inbox.DeliveryID

@@ -16,7 +16,8 @@ type Request struct {
 }
 
 func (r Request) auditArgs(action inbox.Action, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
-	args["action"], args["job"] = string(action), pg.OrNull(r.Job)
+	args["action"] = string(action)
+	args["job"] = pg.OrNull(r.Job)
 	return pg.WithActor(r.By, args)
 }
 
@@ -57,7 +58,8 @@ WITH shown AS (
 func shownArgs(shown []Shown, statuses ...inbox.Status) pgx.StrictNamedArgs {
 	args := idArgs(idsOf(shown))
 	args["seqs"] = pg.Column(shown, func(d *Shown) int64 { return d.ClaimSeq })
-	args["statuses"], args["deleted_handlers"] = statuses, false
+	args["statuses"] = statuses
+	args["deleted_handlers"] = false
 	return args
 }
 
