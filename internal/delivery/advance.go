@@ -105,6 +105,7 @@ func Sweep(
 		"handler": after.HandlerID, "source": after.SourceID, "key": after.OrderingKey, "step": page, "sources": nil,
 		"leave_stranded": leaveStranded,
 	})
+
 	var (
 		free        []inbox.Lane
 		lane        inbox.Lane
@@ -119,6 +120,7 @@ func Sweep(
 		}
 		return nil
 	})
+
 	if err == nil && len(free) > 0 {
 		err = pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
 			return InLanes(ctx, tx, free, func() error { return nil })
@@ -127,5 +129,6 @@ func Sweep(
 	if err != nil {
 		return 0, after, fmt.Errorf("advance unblocked lanes: %w", pg.MapError(err))
 	}
+
 	return len(free), next, nil
 }

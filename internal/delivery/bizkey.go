@@ -64,6 +64,7 @@ func takeBizKeysAgain(ctx context.Context, tx pgx.Tx, messages pg.IDSpan) (map[i
 	rows, _ := tx.Query(ctx, takeKeysAgain, pg.Planned, pgx.StrictNamedArgs{
 		"ids": messages.IDs, "first": messages.First, "last": messages.Last, "slack": pg.LedgerSlack,
 	})
+
 	taken := make(map[int64]int64)
 	var id, owner int64
 	_, err := pgx.ForEachRow(rows, []any{&id, &owner}, func() error {

@@ -88,6 +88,7 @@ func (s *Store) Claim(
 		}
 		wants = slices.DeleteFunc(slices.Clone(wants), hasRate)
 	}
+
 	var (
 		handlers = make([]int64, len(wants))
 		free     = make([]int32, len(wants))
@@ -103,6 +104,7 @@ func (s *Store) Claim(
 			bounds[i] = pgtype.Timestamptz{InfinityModifier: pgtype.NegativeInfinity, Valid: true}
 		}
 	}
+
 	return s.runClaim(ctx, token, func(batch *pgx.Batch, read func(pgx.Rows) error) {
 		for i := range byTenant {
 			byTenant[i].queue(batch, owner, uuidOf(token)).Query(read)
@@ -118,6 +120,7 @@ func (s *Store) runClaim(
 	ctx context.Context, token inbox.Token, queue func(batch *pgx.Batch, read func(pgx.Rows) error),
 ) ([]inbox.Claim, time.Time, error) {
 	found := claimRows{token: token}
+
 	batch := &pgx.Batch{}
 	batch.Queue(claimSettings)
 	failed := s.failedClaims.take()
@@ -125,10 +128,12 @@ func (s *Store) runClaim(
 		batch.Queue(releaseFailedClaims, pgx.StrictNamedArgs{"tokens": failed})
 	}
 	queue(batch, found.read)
+
 	if err := s.Pool.SendBatch(ctx, batch).Close(); err != nil {
 		s.failedClaims.add(append(failed, uuidOf(token))...)
 		return nil, time.Time{}, fmt.Errorf("claim deliveries: %w", pg.MapError(err))
 	}
+
 	return found.claims, found.now, nil
 }
 
@@ -150,6 +155,7 @@ func (found *claimRows) read(rows pgx.Rows) error {
 		early, wasExcused                  bool
 		behind                             int
 	)
+
 	_, err := pgx.ForEachRow(rows, []any{
 		&found.now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,
 		&installation, &early, &probeUntil, &failingSince, &wasExcused, &behind,

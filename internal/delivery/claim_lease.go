@@ -53,6 +53,7 @@ func (s *Store) Claims(
 		claims[c.DeliveryID] = c
 		return nil
 	}
+
 	c.Status = inbox.Processing
 	err = pg.KeepPlans(ctx, s.Pool, func(batch *pgx.Batch) {
 		batch.Queue(readCurrentClaims, pg.ClaimArgs(refs)).Query(func(rows pgx.Rows) error {
@@ -68,6 +69,7 @@ func (s *Store) Claims(
 			return err
 		})
 	})
+
 	if err == nil && len(claims) < len(refs) {
 		ended := slices.DeleteFunc(slices.Clone(refs), func(r inbox.ClaimRef) bool {
 			_, current := claims[r.DeliveryID]
@@ -110,6 +112,7 @@ func (s *Store) ExtendLeases(
 ) (lost []inbox.DeliveryID, err error) {
 	args := pg.ClaimArgs(refs)
 	args["lease"] = lease
+
 	err = pg.KeepPlans(ctx, s.Pool, func(batch *pgx.Batch) {
 		batch.Queue(extendLeases, args).Query(func(rows pgx.Rows) (err error) {
 			lost, err = pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
@@ -119,5 +122,6 @@ func (s *Store) ExtendLeases(
 	if err != nil {
 		return nil, fmt.Errorf("extend %d leases: %w", len(refs), pg.MapError(err))
 	}
+
 	return lost, nil
 }

@@ -44,15 +44,18 @@ func (s *laneSteps) advance(batch *pgx.Batch, lanes []inbox.Lane, asking []inbox
 	if s == nil {
 		return
 	}
+
 	goOn := len(lanes)
 	step.Exec(func(ended pgconn.CommandTag) error {
 		goOn -= int(ended.RowsAffected())
 		s.noneReady = goOn == 0
 		return nil
 	})
+
 	if len(asking) == 0 {
 		return
 	}
+
 	next := asking[0].Next
 	args := pg.LaneArgs(pg.Column(asking, func(r *inbox.Result) inbox.Lane { return r.Lane() }))
 	args["leases"] = pg.Column(asking, func(r *inbox.Result) time.Duration { return r.Next.Lease })
@@ -60,6 +63,7 @@ func (s *laneSteps) advance(batch *pgx.Batch, lanes []inbox.Lane, asking []inbox
 	args["token"] = uuidOf(next.Token)
 	args["owner"] = next.Owner
 	s.next.token = next.Token
+
 	batch.Queue(claimNext, args).Query(func(rows pgx.Rows) error {
 		err := s.next.read(rows)
 		s.noneReady = goOn == len(s.next.claims)
@@ -73,6 +77,7 @@ func (s *laneSteps) report(r *inbox.Result, recorded *inbox.Recorded) {
 		return
 	}
 	recorded.NoneReady = s.noneReady && r.OrderingKey != ""
+
 	at := slices.IndexFunc(s.next.claims, func(c inbox.Claim) bool { return c.Lane() == r.Lane() })
 	if r.Next != nil && at >= 0 {
 		recorded.Next = new(s.next.claims[at])

@@ -125,27 +125,32 @@ func (s *Store) chooseTenants(ctx context.Context, wants []inbox.Want) (chosen [
 		Tenants        []string
 		Unassigned     []int64
 	}
+
 	handlers := pg.Column(wants, func(w *inbox.Want) int64 { return w.HandlerID })
 	args := pgx.StrictNamedArgs{"handlers": handlers, "few": fewDue}
 	found, err := queryByIndex(ctx, s.Pool, readOldestDue, args, pgx.RowToStructByPos[oldestDue])
 	if err != nil {
 		return nil, err
 	}
+
 	for _, due := range found {
 		c := tenantClaim{Want: wants[slices.Index(handlers, due.Handler)]}
 		assigned, err := AssignTenants(ctx, s.Pool, due.Handler, due.Unassigned)
 		if err != nil {
 			return nil, err
 		}
+
 		if due.Count < fewDue {
 			c.tenants = s.inTurn(due.Handler, append(due.Tenants, assigned...), c.Free)
 		} else if c.tenants, err = s.walkTenants(ctx, &c.Want); err != nil {
 			return nil, err
 		}
+
 		if len(c.tenants) > 0 {
 			chosen = append(chosen, c)
 		}
 	}
+
 	return chosen, nil
 }
 
@@ -158,6 +163,7 @@ func queryByIndex[T any](
 		list, err = pgx.CollectRows(rows, scan)
 		return err
 	})
+
 	err = conn.SendBatch(ctx, batch).Close()
 	return list, err
 }
@@ -169,6 +175,7 @@ func (s *Store) inTurn(handler int64, all []string, free int) []string {
 	if len(all) == 0 {
 		return nil
 	}
+
 	at, _ := slices.BinarySearch(all, s.tenantTurns.next(handler))
 	all = slices.Concat(all[at:], all[:at])
 	s.tenantTurns.passed(handler, all[(free-1)%len(all)])
@@ -190,10 +197,12 @@ func (s *Store) walkTenants(ctx context.Context, w *inbox.Want) (ready []string,
 		if err != nil {
 			return nil, err
 		}
+
 		for _, t := range list {
 			if slices.Contains(ready, t.Tenant) { // it has come full circle
 				return ready, nil
 			}
+
 			s.tenantTurns.passed(w.HandlerID, t.Tenant)
 			if t.Ready {
 				ready = append(ready, t.Tenant)
@@ -202,6 +211,7 @@ func (s *Store) walkTenants(ctx context.Context, w *inbox.Want) (ready []string,
 				return ready, nil
 			}
 		}
+
 		if from == "" || len(ready) == w.Free {
 			return ready, nil
 		}
@@ -211,6 +221,7 @@ func (s *Store) walkTenants(ctx context.Context, w *inbox.Want) (ready []string,
 // queue adds the statements that claim the tenants' deliveries to a batch.
 func (c *tenantClaim) queue(batch *pgx.Batch, owner string, token any) *pgx.QueuedQuery {
 	batch.Queue(lockTenants, pgx.StrictNamedArgs{"handler": c.HandlerID})
+
 	args := bucketArgs(&c.Want)
 	args["tenants"] = c.tenants
 	args["lease"] = c.Lease

@@ -43,6 +43,7 @@ func (s *Store) ParkStopped(ctx context.Context, tx pgx.Tx, stopped map[inbox.De
 	if len(stopped) == 0 {
 		return nil
 	}
+
 	var ids, handlers []int64
 	var texts []string
 	statuses := make(Statuses, len(stopped))
@@ -53,9 +54,11 @@ func (s *Store) ParkStopped(ctx context.Context, tx pgx.Tx, stopped map[inbox.De
 		texts = append(texts, inbox.ErrorText("not sent: the handler's expression was stopped, because "+reason+
 			". Retry the delivery to send the message, or discard it"))
 	}
+
 	args := pgx.StrictNamedArgs{"ids": ids, "handlers": handlers, "errors": texts}
 	if err := pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) { batch.Queue(parkNew, args) }); err != nil {
 		return err
 	}
+
 	return s.NotifyParked(ctx, tx, statuses)
 }

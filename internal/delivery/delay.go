@@ -69,6 +69,7 @@ func EndDelay(ctx context.Context, tx pgx.Tx, by inbox.Actor, id inbox.DeliveryI
 	args := Request{By: by}.auditArgs(inbox.DeliveryRetry, pgx.StrictNamedArgs{
 		"id": id.Message, "handler": id.Handler, "result": string(inbox.Pending),
 	})
+
 	err = InLanesOf(ctx, tx, []inbox.DeliveryID{id}, func() error {
 		tag, err := tx.Exec(ctx, endDelay, pg.Planned, args)
 		ended = tag.RowsAffected() > 0

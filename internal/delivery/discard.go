@@ -35,15 +35,18 @@ func End(
 	if result == inbox.Done {
 		action = inbox.DeliveryDone
 	}
+
 	args := r.auditArgs(action, shownArgs(shown, from...))
 	args["result"] = string(result)
 	args["error"] = inbox.ErrorText(r.By.Reason)
 	args["deleted_handlers"] = r.Job == 0 // a job leaves their deliveries to DiscardOrphans
+
 	err = InLanesOf(ctx, tx, idsOf(shown), func() (err error) {
 		rows, _ := pg.QueryKept(ctx, tx, lockShown+endChosen, args)
 		if ended, err = pgx.CollectRows(rows, pgx.RowToStructByPos[Changed]); err != nil || len(ended) == 0 {
 			return err
 		}
+
 		return releaseBizKeys(ctx, tx, pg.Column(ended, func(d *Changed) int64 { return d.Message }))
 	})
 	return ended, err
@@ -61,9 +64,11 @@ func DiscardErased(ctx context.Context, tx pgx.Tx, by inbox.Actor, messages []in
 	args := Request{By: by}.auditArgs(inbox.DeliveryDiscard, pgx.StrictNamedArgs{
 		"ids": messages, "result": string(inbox.Discarded), "error": ErasedReason,
 	})
+
 	if err := pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) { batch.Queue(discardErased, args) }); err != nil {
 		return err
 	}
+
 	return releaseBizKeys(ctx, tx, messages)
 }
 

@@ -71,5 +71,6 @@ func DiscardOrphans(ctx context.Context, tx pgx.Tx, page int) ([]inbox.DeliveryI
 	if err != nil || len(discarded) == 0 {
 		return nil, err
 	}
+
 	return discarded, releaseBizKeys(ctx, tx, pg.Column(discarded, func(d *inbox.DeliveryID) int64 { return d.Message }))
 }

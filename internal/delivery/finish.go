@@ -96,6 +96,7 @@ func (s *Store) FinishWith(ctx context.Context, work func(pgx.Tx) (inbox.Result,
 		if err != nil {
 			return err
 		}
+
 		rec = &recording{results: []inbox.Result{done}}
 		if err = s.record(ctx, tx, rec); err == nil && len(rec.statuses) == 0 {
 			err = fmt.Errorf("the claim was lost while the function ran: %w", inbox.ErrConflict)

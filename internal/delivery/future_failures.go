@@ -67,6 +67,7 @@ func (s *Store) restartFutureFailed(ctx context.Context) (done bool, err error) 
 		if err != nil || len(ids) == 0 {
 			return err == nil, err
 		}
+
 		restarted, err := s.restart(ctx, ids)
 		if err != nil || restarted == 0 {
 			return false, err
@@ -82,6 +83,7 @@ func (s *Store) restart(ctx context.Context, ids []inbox.DeliveryID) (restarted 
 			return nil
 		})
 	}
+
 	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		return InLanesOf(ctx, tx, ids, func() error { return pg.KeepPlans(ctx, tx, queue) })
 	})

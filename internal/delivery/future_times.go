@@ -122,6 +122,7 @@ const resetPage = 10_000
 func (s *Store) resetFutureTimes(ctx context.Context) error {
 	s.expiry.mu.Lock()
 	defer s.expiry.mu.Unlock()
+
 	wasAhead, failures, err := s.resetFirstFutureTimes(ctx)
 	if err == nil && wasAhead {
 		err = pg.KeepPlans(ctx, s.Pool, func(batch *pgx.Batch) {

@@ -47,12 +47,15 @@ func InLanes(ctx context.Context, tx pgx.Tx, lanes []inbox.Lane, run func() erro
 	if len(lanes) == 0 {
 		return run()
 	}
+
 	if _, err := tx.Exec(ctx, LockLanesSQL, lockArgs(lanes, anyID)); err != nil {
 		return err
 	}
+
 	if err := run(); err != nil {
 		return err
 	}
+
 	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
 		args := pg.LaneArgs(lanes)
 		batch.Queue(requeueDelayedHeads, args)

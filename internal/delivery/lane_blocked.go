@@ -45,6 +45,7 @@ func BlockedKeys(
 	})
 	delete(args, "handlers")
 	rows, _ := conn.Query(ctx, listBlocked, pg.Planned, args)
+
 	looked := 0
 	_, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (struct{}, error) {
 		var (
@@ -55,10 +56,12 @@ func BlockedKeys(
 		)
 		err := row.Scan(&k.SourceID, &k.OrderingKey, &more, &k.Source,
 			&head, &k.ClaimSeq, &k.Status, &received, &due, &k.LastError, &k.Waiting.N)
+
 		looked++
 		if more || looked == limit {
 			next = k.Lane
 		}
+
 		if err == nil && head != nil {
 			k.Head = *head
 			k.ReceivedAt = *received
@@ -72,5 +75,6 @@ func BlockedKeys(
 	if err != nil {
 		return nil, inbox.Lane{}, fmt.Errorf("list blocked keys: %w", pg.MapError(err))
 	}
+
 	return keys, next, nil
 }

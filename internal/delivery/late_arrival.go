@@ -69,6 +69,7 @@ func (s *Store) Overtaken(
 	if err != nil {
 		return nil, fmt.Errorf("check for late arrivals: %w", pg.MapError(err))
 	}
+
 	args := pgx.StrictNamedArgs{"tenants": pg.Column(claims, func(c *inbox.Claim) string { return tenants[c.Message] })}
 	ids := make([]int64, len(claims))
 	handlers := make([]int64, len(claims))
@@ -90,15 +91,18 @@ func (s *Store) Overtaken(
 	args["sources"] = sources
 	args["keys"] = keys
 	args["event_times"] = times
+
 	rows, _ := pg.QueryKept(ctx, s.Pool, mayBeOvertaken, args)
 	suspect, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[bool])
 	if err != nil {
 		return nil, fmt.Errorf("check for late arrivals: %w", pg.MapError(err))
 	}
+
 	late := make(map[inbox.DeliveryID]inbox.Overtaken)
 	if !suspect {
 		return late, nil
 	}
+
 	args["since"] = since.Add(-pg.LedgerSlack)
 	args["per_tenant"] = len(tenants) > 0
 	rows, _ = s.Pool.Query(ctx, readOvertaken, pg.Planned, args)
@@ -113,5 +117,6 @@ func (s *Store) Overtaken(
 	if err != nil {
 		return nil, fmt.Errorf("check for late arrivals: %w", pg.MapError(err))
 	}
+
 	return late, nil
 }

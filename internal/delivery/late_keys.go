@@ -29,6 +29,7 @@ func (s *Store) withOwnKeys(
 	if len(wanted) == 0 {
 		return events, nil
 	}
+
 	var m inbox.Message
 	keys := make(map[int64]string, len(wanted))
 	rows, _ := pg.QueryMessages(ctx, conn, `id, content_type, headers, body`, wanted)
@@ -36,6 +37,7 @@ func (s *Store) withOwnKeys(
 		keys[m.ID] = readers[m.ID](&m)
 		return nil
 	})
+
 	events = slices.Clone(events)
 	for i, c := range claims {
 		if readers[c.Message] != nil {
@@ -52,10 +54,12 @@ func (s *Store) setLateKeys(ctx context.Context, conn pg.Conn, results []inbox.R
 	if err != nil {
 		return err
 	}
+
 	events := pg.Column(results, func(r *inbox.Result) inbox.InOrder { return r.InOrder })
 	if events, err = s.withOwnKeys(ctx, conn, claims, events); err != nil {
 		return err
 	}
+
 	for i, event := range events {
 		if event.Key != "" {
 			event.Key = pg.WithTenant(event.Key, tenants[results[i].Message])
@@ -76,6 +80,7 @@ func (s *Store) orderTenants(ctx context.Context, conn pg.Conn, claims []inbox.C
 	if len(wanted) == 0 {
 		return nil, nil
 	}
+
 	rows, _ := pg.QueryMessages(ctx, conn, pg.TenantColumns, wanted)
 	return pg.CollectTenants(rows)
 }

@@ -119,15 +119,18 @@ func readFacts(ctx context.Context, tx pgx.Tx, handlers []int64, lanes []*stored
 	args["scan"] = laneScan
 	args["answers"] = pg.Column(retries.Answers, func(f *retries.Failure) string { return string(*f) })
 	args["ended"] = pg.Column(lanes, func(l **storedLane) int64 { return pg.OrZero((*l).ended).ID })
+
 	err := pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
 		batch.Queue(readHandlers, pgx.StrictNamedArgs{"handlers": handlers}).Query(f.scanHandlers)
 		batch.Queue(readTroubledLanes, args).Query(f.scanLanes)
 	})
+
 	f.lanes = slices.DeleteFunc(f.lanes, func(l *storedLane) bool { return len(l.rows) == 0 })
 	for _, l := range f.lanes {
 		slices.SortFunc(l.rows, func(a, b *ruleRow) int { return cmp.Compare(a.ID, b.ID) })
 		l.rows = slices.CompactFunc(l.rows, func(a, b *ruleRow) bool { return a.ID == b.ID })
 	}
+
 	return f, err
 }
 
@@ -138,6 +141,7 @@ func (f *ruleFacts) scanLanes(rows pgx.Rows) error {
 		spacedUntil             time.Time
 		r                       ruleRow
 	)
+
 	fields := append([]any{&no, &head, &passedBy, &untried, pg.Nullable(&spacedUntil), &scanned}, r.fields()...)
 	_, err := pgx.ForEachRow(rows, fields, func() error {
 		l := f.lanes[no-1]
@@ -146,6 +150,7 @@ func (f *ruleFacts) scanLanes(rows pgx.Rows) error {
 		l.passedBy = passedBy
 		l.untried = untried
 		l.rows = append(l.rows, new(r.complete()))
+
 		if scanned > 0 {
 			l.found++
 			l.scannedTo = r.ID
@@ -169,17 +174,20 @@ func (f *ruleFacts) scanHandlers(rows pgx.Rows) error {
 		if err != nil {
 			return err
 		}
+
 		for _, rate := range []float64{rate, tenantRate} {
 			if rate > 0 {
 				h.RateWait += time.Duration(min(1/rate, 1e6) * float64(time.Second))
 			}
 		}
+
 		if h.RecoveredAt.After(f.now.Add(time.Minute)) { // the database's clock was ahead
 			h.RecoveredAt = time.Time{}
 		}
 		if h.ChangedAt.After(f.now) { // no check would count until then
 			h.ChangedAt = time.Time{}
 		}
+
 		f.handlers[id] = &h
 	}
 	return rows.Err()
@@ -209,6 +217,7 @@ func (l *storedLane) firstBlocking() (id int64, complete bool) {
 	if l.scanIsFull || l.found == 2 {
 		id, complete = l.scannedTo+1, false
 	}
+
 	lane := retries.Lane{PassedBy: l.passedBy}
 	at := slices.IndexFunc(l.rows, func(r *ruleRow) bool { return lane.IsBlockedBy(&r.Delivery) })
 	if at >= 0 && l.rows[at].ID < id {

@@ -67,10 +67,12 @@ func (r *Reviewer) Task(snapshot func() *inbox.Snapshot, ready func()) periodic.
 				quiet = min(quiet, h.PassAfter)
 			}
 		}
+
 		p, err := r.Review(ctx, handlers)
 		if p.Moved > 0 {
 			ready()
 		}
+
 		switch {
 		case p.More && err == nil:
 			return reviewTroubled / 10, nil
@@ -79,6 +81,7 @@ func (r *Reviewer) Task(snapshot func() *inbox.Snapshot, ready func()) periodic.
 		}
 		return max(quiet, reviewTroubled), err
 	}
+
 	return periodic.Task{Name: "lane_review", Timeout: time.Minute, Step: step}
 }
 
@@ -88,6 +91,7 @@ func (r *Reviewer) Review(ctx context.Context, handlers []int64) (p Progress, fa
 	if len(handlers) == 0 {
 		return p, nil
 	}
+
 	var found []troubled
 	failed = pg.KeepPlans(ctx, r.Pool, func(batch *pgx.Batch) {
 		batch.Queue(findTroubled, pgx.StrictNamedArgs{"handlers": handlers}).Query(func(rows pgx.Rows) (err error) {
@@ -95,6 +99,7 @@ func (r *Reviewer) Review(ctx context.Context, handlers []int64) (p Progress, fa
 			return err
 		})
 	})
+
 	for h := range r.rotation.All(ctx, found) {
 		p.Troubled = true
 		if h.Due {
@@ -113,6 +118,7 @@ func (r *Reviewer) reviewDue(ctx context.Context, handler int64, progress *Progr
 		if err != nil {
 			return err
 		}
+
 		var c decisions
 		for _, l := range f.lanes {
 			lane := l.rules()
@@ -122,6 +128,7 @@ func (r *Reviewer) reviewDue(ctx context.Context, handler int64, progress *Progr
 			}
 			c.store(l, lane, p, f.now)
 		}
+
 		progress.Moved = progress.Moved + len(c.moves)
 		progress.More = progress.More || len(f.lanes) == reviewPage
 		return c.write(ctx, tx)
@@ -141,6 +148,7 @@ func readDue(ctx context.Context, tx pgx.Tx, handler int64) (*ruleFacts, error) 
 	if err != nil || len(lanes) == 0 {
 		return &ruleFacts{}, err
 	}
+
 	stored := pg.Column(lanes, func(l *inbox.Lane) *storedLane { return &storedLane{Lane: *l} })
 	return readFacts(ctx, tx, []int64{handler}, stored)
 }

@@ -61,6 +61,7 @@ func (r ruleRow) complete() ruleRow {
 	if r.resumeAt.IsZero() && r.status != inbox.Waiting {
 		r.Due = r.nextAttempt
 	}
+
 	if r.Failure == "" && r.lastClass != "" { // an earlier release has recorded the failure
 		result := &inbox.Result{Verdict: inbox.VerdictRetry, Class: r.lastClass, ResponseStatus: int(r.lastStatus)}
 		r.Failure = retries.Classify(result)
@@ -68,6 +69,7 @@ func (r ruleRow) complete() ruleRow {
 			r.AskedUntil = r.Due
 		}
 	}
+
 	return r
 }
 

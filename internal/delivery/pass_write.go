@@ -92,9 +92,11 @@ type laneChange struct {
 // canPlan reports whether the rules may choose the lane's head. They may not while a step of a series is under way.
 func (l *storedLane) canPlan() bool {
 	head := l.row(l.head)
+	headIsQueued := head != nil && (head.status == inbox.Pending || head.status == inbox.Failed)
+	headIsReplaceable := headIsQueued && !head.probe
+
 	_, complete := l.firstBlocking()
-	return complete && l.hasFailures() && head != nil && !head.probe &&
-		(head.status == inbox.Pending || head.status == inbox.Failed)
+	return complete && l.hasFailures() && headIsReplaceable
 }
 
 // store adds what the rules have made of a lane. p is zero unless they could plan.
@@ -104,20 +106,26 @@ func (c *decisions) store(l *storedLane, lane *retries.Lane, p retries.Plan, now
 		c.lanes = append(c.lanes, change)
 		return
 	}
+
 	for i, d := range lane.Deliveries {
 		r := l.rows[i]
-		if (d.HasFailed() || d.ID == p.Head) && (!r.seen || r.Woken != d.Woken) {
+		needsLabel := d.HasFailed() || d.ID == p.Head
+		labelIsCurrent := r.seen && r.Woken == d.Woken
+		if needsLabel && !labelIsCurrent {
 			c.labels = append(c.labels, label{inbox.DeliveryID{Message: d.ID, Handler: l.HandlerID}, d.Woken})
 		}
 	}
+
 	untried, complete := l.firstBlocking()
 	if !complete || l.row(l.head) == nil { // the next read goes on, or finds the head unlocked
 		p.ReviewAt = now
 	}
+
 	if p.Head != 0 {
 		change.head = p.Head
 		c.moveHead(l, p, now)
 	}
+
 	change.untried = untried
 	change.passedBy = lane.PassedBy
 	change.reviewAt = pg.OrInfinity(p.ReviewAt, pgtype.Infinity)
@@ -127,11 +135,14 @@ func (c *decisions) store(l *storedLane, lane *retries.Lane, p retries.Plan, now
 func (c *decisions) moveHead(l *storedLane, p retries.Plan, now time.Time) {
 	former := l.row(l.head)
 	head := l.row(p.Head)
+
 	keepsTime := p.At.Equal(head.nextAttempt) || (!p.At.After(now) && !head.nextAttempt.After(now))
 	keepsStatus := !p.PastBreaker || head.status == inbox.Pending
-	if former == head && keepsTime && keepsStatus && !p.IsProbe() {
+	headIsAsPlanned := former == head && keepsTime && keepsStatus
+	if headIsAsPlanned && !p.IsProbe() {
 		return
 	}
+
 	if former != head {
 		back := move{DeliveryID: inbox.DeliveryID{Message: former.ID, Handler: l.HandlerID}, status: inbox.Waiting}
 		if former.HasFailed() {
@@ -139,6 +150,7 @@ func (c *decisions) moveHead(l *storedLane, p retries.Plan, now time.Time) {
 		}
 		c.moves = append(c.moves, back)
 	}
+
 	c.moves = append(c.moves, headMove(inbox.DeliveryID{Message: head.ID, Handler: l.HandlerID}, head, p))
 }
 
@@ -147,6 +159,7 @@ func headMove(id inbox.DeliveryID, head *ruleRow, p retries.Plan) move {
 	if head.mustPark() {
 		return move{DeliveryID: id, status: inbox.ManualRequired}
 	}
+
 	m := move{DeliveryID: id, status: inbox.Failed, at: p.At, probeUntil: p.ProbeUntil}
 	if p.IsProbe() || p.PastBreaker || !head.HasFailed() { // an open breaker lets only PENDING deliveries through
 		m.status = inbox.Pending
@@ -161,6 +174,7 @@ func (c *decisions) write(ctx context.Context, tx pgx.Tx) error {
 	if len(c.lanes)+len(c.recovered) == 0 {
 		return nil
 	}
+
 	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
 		for _, args := range c.passes {
 			batch.Queue(auditPassed, args)

@@ -84,6 +84,7 @@ func (s *Store) Rebuild(ctx context.Context, tx pgx.Tx, r Rebuilt) error {
 		}
 		return &h.Message
 	})
+
 	err := pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
 		batch.Queue(moveMembers, memberArgs(r.Moved))
 		batch.Queue(stepBackMembers, memberArgs(r.SteppedBack))
@@ -94,9 +95,11 @@ func (s *Store) Rebuild(ctx context.Context, tx pgx.Tx, r Rebuilt) error {
 	if err != nil {
 		return err
 	}
+
 	if err := Advance(ctx, tx, lanes); err != nil {
 		return err
 	}
+
 	parked := make(Statuses)
 	for _, m := range r.Parked {
 		parked[m.DeliveryID] = inbox.ManualRequired

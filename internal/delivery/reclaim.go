@@ -62,6 +62,7 @@ type expiryScan struct {
 func (e *expiryScan) within(now time.Time) time.Duration {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	if now.Sub(e.all) >= expiryEach {
 		return everExpired
 	}
@@ -72,6 +73,7 @@ func (e *expiryScan) within(now time.Time) time.Duration {
 func (e *expiryScan) scanned(at time.Time, within time.Duration) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	e.last = at
 	if within == everExpired {
 		e.all = at
@@ -108,6 +110,7 @@ func (s *Store) reclaimExpired(
 		s.expiry.scanned(started, within)
 		return nil, nil
 	}
+
 	err = pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, readExpiredLanes, pg.Planned, pgx.StrictNamedArgs{"within": within})
 		lanes, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Lane])
@@ -117,17 +120,21 @@ func (s *Store) reclaimExpired(
 		if err := LockLanes(ctx, tx, lanes); err != nil {
 			return err
 		}
+
 		if moved, err = s.reclaim(ctx, tx, owner, within, page, delay); err != nil {
 			return err
 		}
+
 		return Advance(ctx, tx, lanes)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("reclaim: %w", pg.MapError(err))
 	}
+
 	if len(moved) < page {
 		s.expiry.scanned(started, within)
 	}
+
 	return moved, nil
 }
 
@@ -146,6 +153,7 @@ func (s *Store) reclaim(
 			left  *time.Duration
 		)
 		err := row.Scan(&r.Message, &r.Handler, &token, &r.RetryCount, &left)
+
 		r.Token = token.Bytes
 		r.Delay = delay(r.Handler, r.RetryCount)
 		if left != nil && r.Delay > *left {
@@ -157,6 +165,7 @@ func (s *Store) reclaim(
 	if err != nil || len(expired) == 0 {
 		return nil, err
 	}
+
 	rec := &recording{owner: owner, results: expired}
 	err = s.record(ctx, tx, rec)
 	return rec.statuses, err

@@ -16,6 +16,7 @@ import (
 // results that were already committed are recognized by their tokens.
 func (s *Store) Record(ctx context.Context, owner string, results []inbox.Result) ([]inbox.Recorded, error) {
 	effects := make([]inbox.Recorded, 0, len(results))
+
 	// The statements report by delivery. A batch can have results for two claims of one delivery, if the first has
 	// expired. Those are recorded one after the other, or the stale one would pass for the valid one.
 	for len(effects) < len(results) {
@@ -25,6 +26,7 @@ func (s *Store) Record(ctx context.Context, owner string, results []inbox.Result
 			s.failedClaims.addNext(results)
 			return nil, fmt.Errorf("record %d results: %w", len(rec.results), err)
 		}
+
 		rec.attempts.wakeOthers(ctx, s.Pool)
 		for _, r := range rec.results {
 			status := rec.statuses[r.DeliveryID]
@@ -33,6 +35,7 @@ func (s *Store) Record(ctx context.Context, owner string, results []inbox.Result
 			effects = append(effects, effect)
 		}
 	}
+
 	return effects, nil
 }
 
@@ -65,6 +68,7 @@ func (s *Store) commit(ctx context.Context, rec *recording) error {
 		if err != nil {
 			return err
 		}
+
 		committed = true
 		return recordStale(ctx, conn, rec)
 	})

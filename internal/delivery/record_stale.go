@@ -54,11 +54,13 @@ func recordStale(ctx context.Context, conn pg.Conn, rec *recording) error {
 	if len(lost) == 0 {
 		return nil
 	}
+
 	known := make(Statuses)
 	rows, _ := conn.Query(ctx, recordLost, pg.Planned, lostArgs(rec.owner, lost))
 	if err := readStatuses(rows, known); err != nil || len(known) == 0 {
 		return err
 	}
+
 	maps.Copy(rec.statuses, known) // a repeated stale result has the empty status
 	_, err := conn.Exec(ctx, pg.AwaitStandbys)
 	return err

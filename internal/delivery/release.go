@@ -41,6 +41,7 @@ type failedClaims struct {
 func (f *failedClaims) take() (tokens []pgtype.UUID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	tokens = f.tokens
 	f.tokens = nil
 	return tokens
@@ -51,6 +52,7 @@ func (f *failedClaims) take() (tokens []pgtype.UUID) {
 func (f *failedClaims) add(tokens ...pgtype.UUID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	f.tokens = append(f.tokens, tokens...)
 	if extra := len(f.tokens) - maxFailedClaims; extra > 0 {
 		f.tokens = slices.Delete(f.tokens, maxFailedClaims/2, maxFailedClaims/2+extra)

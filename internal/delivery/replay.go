@@ -57,19 +57,24 @@ func (s *Store) Replay(
 ) (created []Changed, keyOwners map[int64]int64, err error) {
 	messages := r.messages()
 	refs := pg.Column(r.Targets, func(t *Target) Ref { return t.Ref })
+
 	create := func() (err error) {
 		if keyOwners, err = takeBizKeysAgain(ctx, tx, messages); err != nil {
 			return err
 		}
+
 		r.Targets = slices.DeleteFunc(slices.Clone(r.Targets), func(t Target) bool { return keyOwners[t.Message] != 0 })
 		if created, err = r.insert(ctx, tx); err != nil {
 			return err
 		}
+
 		if err := s.ParkStopped(ctx, tx, r.stopped()); err != nil {
 			return err
 		}
+
 		return releaseBizKeys(ctx, tx, messages.IDs) // of the messages that were skipped
 	}
+
 	err = InLanes(ctx, tx, r.lanes(), func() error { return s.inObjects(ctx, tx, refs, create) })
 	return created, keyOwners, err
 }
@@ -127,6 +132,7 @@ SELECT ` + changedColumns + ` FROM created`
 func (r *Replay) insert(ctx context.Context, tx pgx.Tx) ([]Changed, error) {
 	messages := r.messages()
 	selection := pg.OrZero(r.Selection)
+
 	rows, _ := tx.Query(ctx, insertReplay, pg.Planned, r.auditArgs(inbox.DeliveryReplay, pgx.StrictNamedArgs{
 		"ids":      messages.IDs,
 		"handlers": pg.Column(r.Targets, func(t *Target) int64 { return t.Handler }),

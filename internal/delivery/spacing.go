@@ -107,6 +107,7 @@ func (all spacings) args() pgx.StrictNamedArgs {
 		lanes = append(lanes, spacing.lane)
 		until = append(until, spacing.until)
 	}
+
 	args := pg.LaneArgs(lanes)
 	args["until"] = until
 	return args

@@ -119,6 +119,7 @@ func loadObjects(ctx context.Context, tx pgx.Tx, ids []ObjectID) (_ map[ObjectID
 			o.checkClock(&o.accepted)
 			o.checkClock(&d.state)
 			o.key = string(key)
+
 			if objects[o.ObjectID] == nil {
 				objects[o.ObjectID] = new(o)
 			}
@@ -129,6 +130,7 @@ func loadObjects(ctx context.Context, tx pgx.Tx, ids []ObjectID) (_ map[ObjectID
 		})
 		return err
 	}
+
 	err = pg.KeepPlans(ctx, tx, func(b *pgx.Batch) {
 		args := objectArgs(ids)
 		b.Queue(lockObjectsSQL, args)
@@ -148,10 +150,12 @@ func (s *Store) settle(ctx context.Context, tx pgx.Tx, ids []ObjectID, ended map
 	if len(ids) == 0 {
 		return nil
 	}
+
 	objects, now, err := loadObjects(ctx, tx, ids)
 	if err != nil {
 		return err
 	}
+
 	var (
 		changes objectChanges
 		repeat  []*object
@@ -161,14 +165,17 @@ func (s *Store) settle(ctx context.Context, tx pgx.Tx, ids []ObjectID, ended map
 		for i := range attempts {
 			o.checkClock(&attempts[i].state)
 		}
+
 		if o.noteAttempts(attempts) {
 			repeat = append(repeat, o)
 		}
+
 		superseded := o.superseded()
 		forgot := o.forgetStateAhead()
 		if forgot || len(attempts) > 0 {
 			changes.objects = append(changes.objects, *o)
 		}
+
 		for d, newer := range superseded {
 			changes.superseded = append(changes.superseded, stateChange{d, o.ObjectID, newer})
 		}
@@ -176,9 +183,11 @@ func (s *Store) settle(ctx context.Context, tx pgx.Tx, ids []ObjectID, ended map
 			changes.rescheduled = append(changes.rescheduled, stateChange{d, o.ObjectID, 0})
 		}
 	}
+
 	if err := changes.write(ctx, tx); err != nil {
 		return err
 	}
+
 	return s.repeatAccepted(ctx, tx, repeat)
 }
 
@@ -205,6 +214,7 @@ func (c *objectChanges) write(ctx context.Context, tx pgx.Tx) error {
 	if len(c.objects)+len(c.superseded)+len(c.rescheduled) == 0 {
 		return nil
 	}
+
 	// The transaction already has these lanes, unless the object's ordering key or the handler's ordering has changed.
 	var lanes []inbox.Lane
 	for _, d := range c.superseded {
@@ -212,6 +222,7 @@ func (c *objectChanges) write(ctx context.Context, tx pgx.Tx) error {
 			lanes = append(lanes, inbox.Lane{HandlerID: d.handler, SourceID: d.source, OrderingKey: d.lane})
 		}
 	}
+
 	return pg.KeepPlans(ctx, tx, func(b *pgx.Batch) {
 		if len(c.objects) > 0 {
 			args := objectArgs(pg.Column(c.objects, func(o *object) ObjectID { return o.ObjectID }))
@@ -221,6 +232,7 @@ func (c *objectChanges) write(ctx context.Context, tx pgx.Tx) error {
 			args["overlaps"] = pg.Column(c.objects, func(o *object) int64 { return o.overlapSeq })
 			b.Queue(storeObjects, args)
 		}
+
 		if len(lanes) > 0 {
 			b.Queue(LockLanesSQL, lockArgs(lanes, newestID))
 		}
@@ -232,6 +244,7 @@ func (c *objectChanges) write(ctx context.Context, tx pgx.Tx) error {
 		if len(lanes) > 0 {
 			b.Queue(AdvanceSQL, pg.LaneArgs(lanes))
 		}
+
 		if len(c.rescheduled) > 0 {
 			args := changeArgs(c.rescheduled)
 			args["not_before"] = timeColumn(c.rescheduled, func(c *stateChange) time.Time { return c.notBefore })

@@ -50,6 +50,7 @@ func (s *Store) claimedStates(
 		claimed[inbox.DeliveryID{Message: c.id, Handler: c.handler}] = new(c)
 		return nil
 	}
+
 	err = pg.KeepPlans(ctx, tx, func(b *pgx.Batch) {
 		b.Queue(readClaimedStates, claimArgs(results)).Query(func(rows pgx.Rows) error {
 			_, err := pgx.ForEachRow(rows, []any{
@@ -67,6 +68,7 @@ func (s *Store) claimedStates(
 		c.ObjectID = stored.ObjectID
 		c.state = stored.state
 	}
+
 	return claimed, unkeyed, err
 }
 
@@ -84,8 +86,10 @@ func (s *Store) readStateResults(ctx context.Context, tx pgx.Tx, all []inbox.Res
 	if len(states.results) == 0 {
 		return states, nil
 	}
+
 	states.lanes = s.lanesOfResults(all)
 	states.claimed, states.unkeyed, err = s.claimedStates(ctx, tx, states.results)
+
 	for _, c := range states.claimed {
 		if c.key != "" {
 			states.objects = append(states.objects, c.ObjectID)
@@ -94,6 +98,7 @@ func (s *Store) readStateResults(ctx context.Context, tx pgx.Tx, all []inbox.Res
 			states.lanes = append(states.lanes, inbox.Lane{HandlerID: c.handler, SourceID: c.source, OrderingKey: c.lane})
 		}
 	}
+
 	return states, err
 }
 
@@ -106,6 +111,7 @@ func (s *Store) settleResults(ctx context.Context, tx pgx.Tx, states stateResult
 			return err
 		}
 	}
+
 	ended := make(map[ObjectID][]stateAttempt)
 	for _, r := range states.results {
 		sent := r.Verdict != inbox.VerdictRelease && r.Class != inbox.ClassLate && r.Class != inbox.ClassRequest
@@ -114,6 +120,7 @@ func (s *Store) settleResults(ctx context.Context, tx pgx.Tx, states stateResult
 			ended[c.ObjectID] = append(ended[c.ObjectID], c.stateAttempt)
 		}
 	}
+
 	return s.settle(ctx, tx, states.objects, ended)
 }
 
@@ -126,12 +133,14 @@ func (s *Store) repeatAccepted(ctx context.Context, tx pgx.Tx, objects []*object
 	if err != nil {
 		return err
 	}
+
 	by := pg.SystemActor
 	by.Reason = "latest_only: the handler may have received an older state after this one"
 	for _, accepted := range states {
 		ref := Ref{Message: accepted.id, Handler: accepted.handler, ReceivedAt: accepted.receivedAt}
 		target := Target{Ref: ref, SourceID: accepted.source, Lane: accepted.lane}
 		replay := Replay{Request: Request{By: by}, Targets: []Target{target}, automatic: true}
+
 		err := InLanes(ctx, tx, replay.lanes(), func() error {
 			_, err := replay.insert(ctx, tx)
 			return err
@@ -140,6 +149,7 @@ func (s *Store) repeatAccepted(ctx context.Context, tx pgx.Tx, objects []*object
 			return err
 		}
 	}
+
 	if err := storeStateKeys(ctx, tx, states); err != nil {
 		return err
 	}

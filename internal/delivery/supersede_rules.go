@@ -93,6 +93,7 @@ func (o *object) forgetStateAhead() bool {
 	if !o.accepted.isAhead || !slices.ContainsFunc(o.deliveries, follows) {
 		return false
 	}
+
 	o.accepted = state{}
 	return true
 }
@@ -106,6 +107,7 @@ func (o *object) noteAttempts(ended []stateAttempt) (repeat bool) {
 			repeat = repeat || a.claimSeq <= o.overlapSeq
 		}
 	}
+
 	for _, a := range ended {
 		o.overlapSeq = max(o.overlapSeq, a.overlapSeq)
 		repeat = repeat || a.before(o.accepted)
@@ -115,6 +117,7 @@ func (o *object) noteAttempts(ended []stateAttempt) (repeat bool) {
 			}
 		}
 	}
+
 	return repeat && !slices.ContainsFunc(o.deliveries, func(d *stateDelivery) bool { return !d.before(o.accepted) })
 }
 
@@ -131,6 +134,7 @@ func (o *object) superseded() map[*stateDelivery]int64 {
 			newestFresh = newer(newestFresh, d.state)
 		}
 	}
+
 	replaced := make(map[*stateDelivery]int64)
 	for _, d := range o.deliveries {
 		var by state
@@ -143,10 +147,12 @@ func (o *object) superseded() map[*stateDelivery]int64 {
 		case !mayBeLate:
 			by = o.accepted
 		}
+
 		if d.before(by) {
 			replaced[d] = by.id
 		}
 	}
+
 	return replaced
 }
 
@@ -171,14 +177,19 @@ func (o *object) reschedule(superseded map[*stateDelivery]int64, now time.Time) 
 			place = instant.EarliestSet(place, d.due)
 		}
 	}
+
+	isActive := func(d *stateDelivery) bool {
+		return d.status == inbox.Processing || (d.status == inbox.Pending && !d.notBefore.After(now))
+	}
 	olderIsActive := slices.ContainsFunc(o.deliveries, func(d *stateDelivery) bool {
-		return superseded[d] == 0 && d.before(newest) &&
-			(d.status == inbox.Processing || (d.status == inbox.Pending && !d.notBefore.After(now)))
+		return superseded[d] == 0 && d.before(newest) && isActive(d)
 	})
+
 	for _, d := range o.deliveries {
 		if superseded[d] != 0 || (d.status != inbox.Pending && d.status != inbox.Waiting) {
 			continue
 		}
+
 		was := *d
 		if d.isFresh() {
 			d.due = place
@@ -186,14 +197,17 @@ func (o *object) reschedule(superseded map[*stateDelivery]int64, now time.Time) 
 				d.notBefore = notBefore
 			}
 		}
+
 		if olderIsActive && d.lane == "" && !d.before(newest) { // a lane already sends one at a time
 			d.due = instant.Latest(now.Add(stateWait), d.notBefore)
 		} else if !d.due.IsZero() {
 			d.due = instant.EarliestSet(d.due, instant.Latest(now, d.notBefore))
 		}
+
 		if !d.due.Equal(was.due) || !d.notBefore.Equal(was.notBefore) {
 			changed = append(changed, d)
 		}
 	}
+
 	return changed
 }

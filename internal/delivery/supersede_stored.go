@@ -76,6 +76,7 @@ func (s *Store) statesOf(ctx context.Context, conn pg.Conn, deliveries []Ref) ([
 	if len(deliveries) == 0 {
 		return nil, nil
 	}
+
 	var (
 		states       []storedState
 		m            inbox.Message
@@ -92,6 +93,7 @@ func (s *Store) statesOf(ctx context.Context, conn pg.Conn, deliveries []Ref) ([
 		if ordered {
 			st.lane = s.Keys.LaneKey(&m)
 		}
+
 		if st.key != "" && !m.Headers.IsErased() {
 			states = append(states, st)
 		}
@@ -107,15 +109,18 @@ func (s *Store) inObjects(ctx context.Context, tx pgx.Tx, deliveries []Ref, run 
 	if err != nil {
 		return err
 	}
+
 	if err := lockObjects(ctx, tx, objectsOf(states)); err != nil {
 		return err
 	}
 	if err := s.recallAccepted(ctx, tx, states); err != nil {
 		return err
 	}
+
 	if err := run(); err != nil {
 		return err
 	}
+
 	if err := storeStateKeys(ctx, tx, states); err != nil {
 		return err
 	}
@@ -126,6 +131,7 @@ func storeStateKeys(ctx context.Context, tx pgx.Tx, states []storedState) error 
 	if len(states) == 0 {
 		return nil
 	}
+
 	args := pgx.StrictNamedArgs{
 		"ids":         pg.Column(states, func(st *storedState) int64 { return st.id }),
 		"handlers":    pg.Column(states, func(st *storedState) int64 { return st.handler }),
@@ -142,10 +148,12 @@ func (s *Store) recallAccepted(ctx context.Context, tx pgx.Tx, states []storedSt
 	if len(states) == 0 {
 		return nil
 	}
+
 	objects, _, err := loadObjects(ctx, tx, objectsOf(states))
 	if err != nil {
 		return err
 	}
+
 	var unknown []Ref
 	for _, st := range states {
 		if objects[st.ObjectID].accepted.id == 0 {
@@ -155,6 +163,7 @@ func (s *Store) recallAccepted(ctx context.Context, tx pgx.Tx, states []storedSt
 	if len(unknown) == 0 {
 		return nil
 	}
+
 	rows, _ := tx.Query(ctx, readAcceptedSiblings, pg.Planned, messageArgs(unknown))
 	siblings, err := pgx.CollectRows(rows, pgx.RowToStructByPos[Ref])
 	if err != nil {
@@ -164,11 +173,13 @@ func (s *Store) recallAccepted(ctx context.Context, tx pgx.Tx, states []storedSt
 	if err != nil {
 		return err
 	}
+
 	for _, st := range accepted {
 		if o := objects[st.ObjectID]; o != nil {
 			o.accepted = newer(o.accepted, st.state)
 		}
 	}
+
 	var changes objectChanges
 	for _, o := range objects {
 		changes.objects = append(changes.objects, *o)

@@ -57,6 +57,7 @@ func wake(ctx context.Context, pool pg.Pool, handler int64, rows []ruleRow) (n i
 	if len(rows) == 0 {
 		return 0, nil
 	}
+
 	err = pg.KeepPlans(ctx, pool, func(batch *pgx.Batch) {
 		batch.Queue(wakeDeliveries, pgx.StrictNamedArgs{
 			"handler": handler, "ids": pg.Column(rows, func(r *ruleRow) int64 { return r.ID }),
@@ -87,6 +88,7 @@ func readWakeable(
 			return err
 		})
 	})
+
 	for _, r := range all {
 		if h := f.handlers[handler]; !h.passRejected || r.MayWake(&h.Handler, f.now) {
 			wakeable = append(wakeable, r)
@@ -116,6 +118,7 @@ func Hasten(
 	if len(all) == page {
 		next = inbox.Place{Due: all[page-1].nextAttempt, Message: all[page-1].ID}
 	}
+
 	rows = slices.DeleteFunc(rows, func(r ruleRow) bool {
 		return r.status != inbox.Failed || slices.Contains(except, int(r.lastStatus)) ||
 			!retries.WaitsForHandler(&r.Delivery, r.retryCount, r.maxRetryCount, now)

@@ -88,6 +88,7 @@ func sample(ctx context.Context, pool pg.Pool, handler int64, page int) (n int, 
 			err = fmt.Errorf("retry failed deliveries early: %w", pg.MapError(err))
 		}
 	}()
+
 	err = pg.KeepPlans(ctx, pool, func(batch *pgx.Batch) {
 		args := pgx.StrictNamedArgs{"handler": handler, "page": page}
 		batch.Queue(markQueued, args)
@@ -99,10 +100,12 @@ func sample(ctx context.Context, pool pg.Pool, handler int64, page int) (n int, 
 	if err != nil {
 		return 0, err
 	}
+
 	rows, err := findRested(ctx, pool, handler, samplePage)
 	if err != nil {
 		return n, err
 	}
+
 	chosen := retries.Samples(pg.Column(rows, func(r *ruleRow) retries.Delivery { return r.Delivery }))
 	rows = slices.DeleteFunc(rows, func(r ruleRow) bool { return !slices.Contains(chosen, r.ID) })
 	woken, err := wake(ctx, pool, handler, rows)
