@@ -45,7 +45,8 @@ func (s *Spool) checkTask() periodic.Task {
 			if ctx.Err() != nil {
 				return 0, err
 			}
-			checked, unsorted = began, nil
+			checked = began
+			unsorted = nil
 			if !slices.IsSorted(listed) {
 				unsorted = errUnsorted
 			}

@@ -36,13 +36,13 @@ func (f Files) measure(ctx context.Context, isSkipped func(name string) bool) (t
 			}
 			found := parseName(name)
 			if folder == heldFolder || isSkipped(name) {
-				m.HeldFiles = m.HeldFiles + 1
-				m.HeldRequests = m.HeldRequests + found.requests
+				m.HeldFiles++
+				m.HeldRequests += found.requests
 				continue
 			}
-			m.Files = m.Files + 1
-			m.Requests = m.Requests + found.requests
-			m.Bytes = m.Bytes + found.bytes
+			m.Files++
+			m.Requests += found.requests
+			m.Bytes += found.bytes
 			if m.OldestAt.IsZero() || (!found.at.IsZero() && found.at.Before(m.OldestAt)) {
 				m.OldestAt = found.at
 			}
@@ -68,7 +68,9 @@ func (s *Spool) measureTask() periodic.Task {
 			next = now.Add(measureEvery)
 		default:
 			last, err = s.measureNow(ctx)
-			unreported, listed, began = last, now, now
+			unreported = last
+			listed = now
+			began = now
 			next = time.Now().Add(min(max(measureEvery, 10*time.Since(began)), measureTimeout))
 		}
 		if unreported != nil && !s.DatabaseDown() && s.Owned() {

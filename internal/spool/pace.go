@@ -42,5 +42,8 @@ func (s *Spool) beginCall(ctx context.Context) (end func()) {
 		return func() {} // the call fails at once
 	}
 	began := time.Now()
-	return func() { s.timeCall(began); s.calls.Release(weight) }
+	return func() {
+		s.timeCall(began)
+		s.calls.Release(weight)
+	}
 }

@@ -31,7 +31,10 @@ func newScan() *scan { return &scan{done: make(chan struct{})} }
 // end lets the requests go on. Only the first call counts. r is nil in a regular scan.
 func (r *scan) end(emptied bool) {
 	if r != nil {
-		r.once.Do(func() { r.emptied = emptied; close(r.done) })
+		r.once.Do(func() {
+			r.emptied = emptied
+			close(r.done)
+		})
 	}
 }
 
@@ -78,12 +81,14 @@ func (s *Spool) runRegularScans(ctx context.Context, take Take) {
 			return
 		}
 		s.setTakeErr(err)
-		pause, wake := listEvery, s.wake
+		pause := listEvery
+		wake := s.wake
 		switch {
 		case took && err == nil:
 			continue
 		case err != nil || s.behind.Load():
-			pause, wake = fastListEvery, nil // otherwise each write would repeat the scan
+			pause = fastListEvery
+			wake = nil // otherwise each write would repeat the scan
 			s.behind.Store(true)
 		case s.recentlyInTrouble():
 			pause = fastListEvery

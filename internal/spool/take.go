@@ -149,7 +149,8 @@ func countRequests(files []file) (n int64) {
 func nextStep(files []file) []file {
 	n, size := 1, files[0].bytes
 	for n < min(len(files), stepFiles) && size+files[n].bytes <= stepBytes {
-		n, size = n+1, size+files[n].bytes
+		size += files[n].bytes
+		n++
 	}
 	return files[:n]
 }

@@ -93,8 +93,11 @@ func (s *Spool) runWriter(ctx context.Context) {
 			gapEnds = time.After(rest)
 		default:
 			writes := batch
-			running.Go(func() { s.writeFile(ctx, writes); ended <- struct{}{} })
-			inFlight = inFlight + 1
+			running.Go(func() {
+				s.writeFile(ctx, writes)
+				ended <- struct{}{}
+			})
+			inFlight++
 			batch = nil
 			size = 0
 			began = time.Now()
@@ -109,7 +112,7 @@ func (s *Spool) runWriter(ctx context.Context) {
 				gap = w.gap
 			}
 			batch = append(batch, w)
-			size = size + w.request.size()
+			size += w.request.size()
 		case <-gapEnds:
 		case <-ended:
 			inFlight--
