@@ -51,8 +51,9 @@ func (f Files) measure(ctx context.Context, isSkipped func(name string) bool) (t
 	return m, nil
 }
 
-// measureTask keeps the size limit, the metrics and the spool's row in the database current. A large spool takes long
-// to list, so it is measured less often. A measurement from an outage is reported as soon as the database is back.
+// measureTask keeps the size limit, the metrics and the spool's row in the database current. A large spool takes a
+// long time to list, so it is measured less often. A measurement from an outage is reported as soon as the database is
+// back.
 func (s *Spool) measureTask() periodic.Task {
 	var (
 		last, unreported    *tally.Spool

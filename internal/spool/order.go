@@ -28,7 +28,7 @@ const (
 	latePatience = time.Minute
 )
 
-func (s *Spool) troubled() { s.troubledAt.Store(s.now()) }
+func (s *Spool) noteTrouble() { s.troubledAt.Store(s.now()) }
 
 func (s *Spool) recentlyInTrouble() bool {
 	return s.since(&s.troubledAt) < troubleWindow || s.since(&s.workedAt) > probeValid
@@ -36,7 +36,7 @@ func (s *Spool) recentlyInTrouble() bool {
 
 // DatabaseFailed notes that a commit has failed or is late.
 func (s *Spool) DatabaseFailed() {
-	s.troubled()
+	s.noteTrouble()
 	s.failedAt.Store(s.now())
 }
 
@@ -100,7 +100,7 @@ func (s *Spool) probeTask() periodic.Task {
 		down = false
 		broke = s.cfg.Database.AwaitBreak(ctx, probeEvery) != nil
 		if broke {
-			s.troubled()
+			s.noteTrouble()
 		}
 		if broke && brokeBefore {
 			return probeEvery, nil
@@ -118,7 +118,7 @@ func (s *Spool) probe(ctx context.Context) error {
 		return err
 	}
 	if inUse || s.since(&s.workedAt) > probeValid {
-		s.troubled()
+		s.noteTrouble()
 	}
 	s.workedAt.Store(began)
 	return nil

@@ -54,7 +54,7 @@ func (s *Spool) runScan(ctx context.Context, take Take, awaited *scan) (took boo
 		awaited.end(true)
 		return false, nil
 	}
-	s.troubled()
+	s.noteTrouble()
 	if s.DatabaseDown() || (!few && awaited != nil) {
 		s.behind.Store(true)
 		return false, nil

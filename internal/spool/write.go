@@ -45,7 +45,7 @@ func (s *Spool) Write(r *Request, limit time.Duration) error {
 	if err := s.refusal(); err != nil {
 		return err
 	}
-	s.troubled()
+	s.noteTrouble()
 	w := &write{r, s.gap(limit), make(chan error, 1)}
 	timeout := time.NewTimer(limit)
 	defer timeout.Stop()
@@ -151,7 +151,7 @@ func (s *Spool) writeFile(ctx context.Context, writes []*write) {
 	s.bytes.Add(int64(len(content)))
 	s.metrics.written.Add(float64(len(requests)))
 	s.used.Store(true)
-	s.troubled()
+	s.noteTrouble()
 	finish(writes, nil)
 	signal(s.wake)
 }
