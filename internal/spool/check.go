@@ -34,17 +34,23 @@ func (s *Spool) checkTask() periodic.Task {
 		checked, prepared time.Time
 		unsorted          error
 	)
+
 	return periodic.Task{Name: "spool_check", Step: func(ctx context.Context) (time.Duration, error) {
 		began := time.Now()
-		if began.Sub(prepared) >= abandonedAfter && s.Owned() && s.broken() == nil && s.prepare(ctx) == nil {
-			prepared = began
-			checked = time.Time{}
+		prepareIsDue := began.Sub(prepared) >= abandonedAfter
+		if prepareIsDue && s.Owned() && s.broken() == nil {
+			if err := s.prepare(ctx); err == nil {
+				prepared = began
+				checked = time.Time{}
+			}
 		}
+
 		if s.foreign() == nil && (s.broken() != nil || began.Sub(checked) >= checkEvery) {
 			listed, err := s.check(ctx, name)
 			if ctx.Err() != nil {
 				return 0, err
 			}
+
 			checked = began
 			unsorted = nil
 			if !slices.IsSorted(listed) {
@@ -52,6 +58,7 @@ func (s *Spool) checkTask() periodic.Task {
 			}
 			s.setBroken(err)
 		}
+
 		err := s.Unusable()
 		s.metrics.usable.Set(meter.OneIf(err == nil))
 		s.cfg.Checked(began, err, errors.Join(unsorted, s.tooSlow()))
@@ -64,13 +71,16 @@ func (s *Spool) checkTask() periodic.Task {
 func (s *Spool) prepare(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
+
 	if s.cfg.isFolder() {
 		return s.cfg.Store.RemoveAbandoned(ctx, "", extension, time.Now().Add(-abandonedAfter))
 	}
+
 	names := []string{waitingFolder + keepName, heldFolder + keepName}
 	for n := range sortSamples {
 		names = append(names, fmt.Sprint(checkFolder, "sample-", n))
 	}
+
 	var writing errgroup.Group
 	for _, name := range names {
 		writing.Go(func() error { return s.cfg.Store.Put(ctx, name, []byte("\n")) })
@@ -82,16 +92,19 @@ func (s *Spool) prepare(ctx context.Context) error {
 func (s *Spool) check(ctx context.Context, name string) (listed []string, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
+
 	store := s.cfg.Store
 	content := []byte(newID())
 	if err := s.putPatiently(ctx, func() string { return name }, content); err != nil {
 		return nil, fmt.Errorf("write a file: %w", err)
 	}
+
 	if read, err := store.Get(ctx, name, int64(len(content))); err != nil {
 		return nil, fmt.Errorf("read a file: %w", err)
 	} else if !bytes.Equal(read, content) {
 		return nil, errors.New("read a file: the store returned other content than was written")
 	}
+
 	for found, err := range store.List(ctx, checkFolder) {
 		if err != nil {
 			return nil, fmt.Errorf("list files: %w", err)
@@ -101,6 +114,7 @@ func (s *Spool) check(ctx context.Context, name string) (listed []string, _ erro
 	if !slices.Contains(listed, name) {
 		return nil, errors.New("list files: the store doesn't list a file that was written")
 	}
+
 	if err := store.Delete(ctx, name); err != nil {
 		return nil, fmt.Errorf("delete a file: %w", err)
 	}

@@ -63,18 +63,22 @@ func (db *DB) Probe(ctx context.Context, used bool) (inUse bool, err error) {
 func (db *DB) probe(ctx context.Context, pool Pool, used bool) (inUse bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
+
 	if used {
 		_, err = pool.Pool().Exec(ctx, announce)
 	}
+
 	id := db.reported.Load()
 	commits := false
 	left := false
 	if err == nil {
 		err = pool.Pool().QueryRow(ctx, readInUse, id).Scan(&commits, &inUse, &left)
 	}
+
 	if commits && left {
 		_, err = pool.Pool().Exec(ctx, stillInUse, id)
 	}
+
 	if err != nil {
 		return false, fmt.Errorf("ask whether the spool is in use: %w", pg.MapError(err))
 	}
@@ -130,6 +134,7 @@ func (db *DB) Report(ctx context.Context, s *tally.Spool, began time.Time) error
 	if err != nil {
 		return fmt.Errorf("report the spool's size: %w", pg.MapError(err))
 	}
+
 	return copyhold.Decide(ctx, db.Shared.Pool(), "") // only the owner reports, so this database is no copy
 }
 
@@ -147,6 +152,7 @@ func (db *DB) Adopt(ctx context.Context, f Files, by inbox.Actor) error {
 	} else if err != nil && !errors.Is(err, errDamagedOwner) {
 		return err
 	}
+
 	identity, err := f.identify(ctx, db)
 	if err == nil {
 		err = f.setOwner(ctx, identity)
@@ -157,6 +163,7 @@ func (db *DB) Adopt(ctx context.Context, f Files, by inbox.Actor) error {
 	if err != nil {
 		return err
 	}
+
 	return pg.AuditAlone(ctx, db.Shared.Pool(), by, pg.Change{Action: actionAdopt, Object: f.Store.String()})
 }
 

@@ -47,6 +47,7 @@ func (f Files) EachHeld(ctx context.Context, do func(*Held) error) error {
 		if err != nil {
 			return fmt.Errorf("list the spool: %w", err)
 		}
+
 		h := &Held{Name: strings.TrimPrefix(name, heldFolder), Reason: Unreadable}
 		content, err := f.Store.Get(ctx, name, maxFileSize)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -55,6 +56,7 @@ func (f Files) EachHeld(ctx context.Context, do func(*Held) error) error {
 		if err == nil {
 			err = decode(f.Keys, ofRequests, content, &h.Requests)
 		}
+
 		switch {
 		case err != nil:
 			h.Detail = err.Error()
@@ -63,6 +65,7 @@ func (f Files) EachHeld(ctx context.Context, do func(*Held) error) error {
 		default:
 			h.Detail = "an instance couldn't read it, but this command can"
 		}
+
 		if err := do(h); err != nil {
 			return err
 		}
@@ -79,10 +82,12 @@ func (f Files) Retry(ctx context.Context, h *Held, accept bool) error {
 		name := nameOf(waitingFolder, cmp.Or(was.at, time.Now()), newID(), int(was.requests), int(was.bytes))
 		return f.move(ctx, heldFolder+h.Name, name)
 	}
+
 	for _, r := range h.Requests {
 		r.Held = ""
 		r.Accepted = accept
 	}
+
 	was := parseName(h.Name)
 	if err := f.put(ctx, waitingFolder, was.at, was.id, h.Requests); err != nil {
 		return fmt.Errorf("write to the spool: %w", err)
@@ -128,10 +133,12 @@ func (f Files) Rekey(ctx context.Context) (resealed int, err error) {
 		if err != nil {
 			return fmt.Errorf("read %s: %w", name, err)
 		}
+
 		if err := decode(f.Keys, kind, content, value); err != nil {
 			unreadable = append(unreadable, fmt.Errorf("read %s: %w", name, err))
 			return nil
 		}
+
 		if content, err = encode(f.Keys, kind, value); err == nil {
 			err = f.Store.Put(ctx, name, content)
 		}
@@ -141,9 +148,11 @@ func (f Files) Rekey(ctx context.Context) (resealed int, err error) {
 		resealed++
 		return nil
 	}
+
 	if err := reseal(sourcesName, ofSources, &Sources{}); err != nil {
 		return resealed, err
 	}
+
 	for _, folder := range []string{waitingFolder, heldFolder} {
 		for name, err := range f.Store.List(ctx, folder) {
 			if err == nil {

@@ -101,6 +101,7 @@ func encode(keys *seal.Keyring, kind string, value any) ([]byte, error) {
 	if err := gob.NewEncoder(&plain).Encode(value); err != nil {
 		return nil, err
 	}
+
 	head := magic + strconv.Itoa(version) + "\n"
 	sealed, err := keys.SealBytes(plain.Bytes(), head+kind)
 	return append([]byte(head), sealed...), err
@@ -117,6 +118,7 @@ func decode(keys *seal.Keyring, kind string, content []byte, value any) error {
 	case written > version:
 		return fmt.Errorf("a newer release of inboxd wrote it in format %d", written)
 	}
+
 	plain, err := keys.OpenBytes(sealed, string(line)+"\n"+kind)
 	if errors.Is(err, seal.ErrUnknownKey) {
 		return fmt.Errorf("it is %w", err)
@@ -124,6 +126,7 @@ func decode(keys *seal.Keyring, kind string, content []byte, value any) error {
 	if err != nil {
 		return err
 	}
+
 	return gob.NewDecoder(bytes.NewReader(plain)).Decode(value)
 }
 

@@ -44,7 +44,8 @@ const maxRoutes = 32
 func (i *Identity) sharesRoute(other *Identity) bool {
 	return slices.ContainsFunc(i.Routes, func(route string) bool {
 		own, theirs := i.Projects[route], other.Projects[route]
-		return slices.Contains(other.Routes, route) && (own == theirs || own == "" || theirs == "")
+		projectsAgree := own == theirs || own == "" || theirs == ""
+		return slices.Contains(other.Routes, route) && projectsAgree
 	})
 }
 
@@ -75,6 +76,7 @@ func (i *Identity) addRoute(route, project string) {
 		return
 	}
 	i.Routes = append(i.Routes, route)
+
 	if project == "" {
 		return
 	}
@@ -102,18 +104,21 @@ func (db *DB) Identify(ctx context.Context, id string) (*Identity, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	i := &Identity{}
 	schema := ""
 	if err := db.Shared.Pool().QueryRow(ctx, readIdentity, id).
 		Scan(&i.Run, &i.Lineage, &schema, &i.Since, &i.At, pg.Nullable(&i.MeasuredAt)); err != nil {
 		return nil, fmt.Errorf("identify the database: %w", pg.MapError(err))
 	}
+
 	conn := cfg.ConnConfig
 	name := cmp.Or(conn.Database, conn.User) // as PostgreSQL does
 	project := ""
 	if dot := strings.LastIndex(conn.User, "."); dot >= 0 {
 		project = conn.User[dot+1:]
 	}
+
 	for _, server := range append([]*pgconn.FallbackConfig{{Host: conn.Host, Port: conn.Port}}, conn.Fallbacks...) {
 		i.addRoute(fmt.Sprintf("%s:%d/%s/%s", server.Host, server.Port, name, schema), project)
 	}

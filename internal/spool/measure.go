@@ -34,12 +34,14 @@ func (f Files) measure(ctx context.Context, isSkipped func(name string) bool) (t
 			if err != nil {
 				return m, fmt.Errorf("list the spool: %w", err)
 			}
+
 			found := parseName(name)
 			if folder == heldFolder || isSkipped(name) {
 				m.HeldFiles++
 				m.HeldRequests += found.requests
 				continue
 			}
+
 			m.Files++
 			m.Requests += found.requests
 			m.Bytes += found.bytes
@@ -60,6 +62,7 @@ func (s *Spool) measureTask() periodic.Task {
 		listed, began, next time.Time
 		err                 error // of the latest measurement or its report
 	)
+
 	return periodic.Task{Name: "spool_measure", Step: func(ctx context.Context) (time.Duration, error) {
 		switch now := time.Now(); {
 		case now.Before(next):
@@ -74,6 +77,7 @@ func (s *Spool) measureTask() periodic.Task {
 			began = now
 			next = time.Now().Add(min(max(measureEvery, 10*time.Since(began)), measureTimeout))
 		}
+
 		if unreported != nil && !s.DatabaseDown() && s.Owned() {
 			if err = s.report(ctx, unreported, began); err == nil {
 				unreported = nil
@@ -85,8 +89,8 @@ func (s *Spool) measureTask() periodic.Task {
 
 // staysEmpty reports whether a bucket was empty at the last measurement, and nothing has happened since.
 func (s *Spool) staysEmpty(last *tally.Spool) bool {
-	return !s.cfg.isFolder() && last != nil && last.Files+last.HeldFiles == 0 && !s.recentlyInTrouble() &&
-		s.since(&s.emptyAt) < 2*listEvery
+	wasEmptyBucket := !s.cfg.isFolder() && last != nil && last.Files+last.HeldFiles == 0
+	return wasEmptyBucket && !s.recentlyInTrouble() && s.since(&s.emptyAt) < 2*listEvery
 }
 
 // leave logs and reports what the instance leaves behind. Without this report, the spool becomes a finding unless
@@ -95,8 +99,10 @@ func (s *Spool) leave(ctx context.Context) {
 	if s.foreign() != nil {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
+
 	began := time.Now()
 	log := s.cfg.Logger.With().Stringer("spool", s.cfg.Store).Logger()
 	m, err := s.measureNow(ctx)
@@ -105,10 +111,12 @@ func (s *Spool) leave(ctx context.Context) {
 			Msg("the spool may still have acknowledged requests; an instance with this --spool takes them in")
 		return
 	}
+
 	if m.Files+m.HeldFiles > 0 {
 		log.Warn().Int64("requests", m.Requests).Int64("held_requests", m.HeldRequests).
 			Msg("acknowledged requests are left in the spool; an instance with this --spool takes them in")
 	}
+
 	m.InUse = false
 	if s.Owned() {
 		if err := s.report(ctx, m, began); err != nil {
@@ -120,6 +128,7 @@ func (s *Spool) leave(ctx context.Context) {
 func (s *Spool) measureNow(ctx context.Context) (*tally.Spool, error) {
 	ctx, cancel := context.WithTimeout(ctx, measureTimeout)
 	defer cancel()
+
 	var skipped error
 	before := s.bytes.Load()
 	m, err := s.cfg.measure(ctx, func(name string) bool {
@@ -132,8 +141,10 @@ func (s *Spool) measureNow(ctx context.Context) (*tally.Spool, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s.bytes.Add(m.Bytes - before)
 	s.metrics.show(&m)
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if cause := errors.Join(s.takeErr, skipped); cause != nil {
@@ -163,8 +174,10 @@ func (f Files) ID(ctx context.Context) (string, error) {
 	if !f.isFolder() {
 		return f.Store.String(), nil
 	}
+
 	creatingID.Lock()
 	defer creatingID.Unlock()
+
 	id, err := f.Store.Get(ctx, idName, 64)
 	if errors.Is(err, fs.ErrNotExist) {
 		id = []byte(newID())

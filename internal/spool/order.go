@@ -53,10 +53,12 @@ func (s *Spool) MayOvertake(left time.Duration) bool {
 	case s.behind.Load():
 		return true
 	}
+
 	// A request that gives up is spooled, and the next one must wait for that file. So spooling ends only if requests
 	// wait for a whole scan, at the store's pace. Enough time must be left for a write.
 	call := s.pace()
 	wait := max(min(orderWait, left/4), min(orderWait+4*call, left-2*call, left*3/5, maxOrderWait))
+
 	next := s.nextScan()
 	select {
 	case <-next.done:
@@ -92,10 +94,12 @@ func (s *Spool) probeTask() periodic.Task {
 			down = true
 			return probeEvery, err
 		}
+
 		if down {
 			s.cfg.Logger.Info().Msg("the database works again")
 			signal(s.wake)
 		}
+
 		brokeBefore := broke
 		down = false
 		broke = s.cfg.Database.AwaitBreak(ctx, probeEvery) != nil
@@ -117,6 +121,7 @@ func (s *Spool) probe(ctx context.Context) error {
 		s.used.CompareAndSwap(false, used)
 		return err
 	}
+
 	if inUse || s.since(&s.workedAt) > probeValid {
 		s.noteTrouble()
 	}

@@ -38,6 +38,7 @@ func (f Files) owner(ctx context.Context) (*Identity, error) {
 		}
 		return nil, fmt.Errorf("read which database the spool belongs to: %w", err)
 	}
+
 	var owner Identity
 	err = json.Unmarshal(content, &owner)
 	if err != nil || len(owner.Routes) == 0 {
@@ -84,6 +85,7 @@ func (f Files) BelongsTo(ctx context.Context, db Database) error {
 	if owner == nil {
 		return nil
 	}
+
 	identity, err := f.identify(ctx, db)
 	if err != nil {
 		return err

@@ -37,8 +37,10 @@ func (s *Spool) CheckOwner(ctx context.Context, maxAge time.Duration) error {
 	if time.Since(last.at) < maxAge {
 		return last.err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
+
 	owner, err := s.cfg.owner(ctx)
 	if err != nil {
 		return err
@@ -47,11 +49,13 @@ func (s *Spool) CheckOwner(ctx context.Context, maxAge time.Duration) error {
 	if err != nil {
 		return err
 	}
+
 	silence := s.cfg.maxSilence()
 	if last.err == nil {
 		silence = 0 // this instance's URL led to the owner, so it doesn't lead to a copy
 	}
 	v := newVerdict(identity, owner, silence, time.Now())
+
 	if s.cfg.IsHeldCopy != nil {
 		if held, err := s.cfg.IsHeldCopy(ctx); err != nil {
 			return err
@@ -59,6 +63,7 @@ func (s *Spool) CheckOwner(ctx context.Context, maxAge time.Duration) error {
 			v.err = fmt.Errorf("%w, and this one is held as a copy", ErrForeign)
 		}
 	}
+
 	becameForeign := errors.Is(v.err, ErrForeign) && !errors.Is(last.err, ErrForeign)
 	if becameForeign {
 		s.cfg.Logger.Error().Err(v.err).Msg("this instance doesn't use the spool")
@@ -74,6 +79,7 @@ func newVerdict(identity, owner *Identity, silence time.Duration, now time.Time)
 	if owner == nil {
 		return v
 	}
+
 	v.err = identity.mayUse(owner, silence)
 	if identity.continues(owner) {
 		for _, route := range owner.Routes {

@@ -52,6 +52,7 @@ func (r *ownerRenewer) renew(ctx context.Context) error {
 	if settled && !due {
 		return periodic.ErrSkipped
 	}
+
 	err := s.CheckOwner(ctx, 0)
 	if errors.Is(err, ErrForeign) || errors.Is(err, errUndecided) {
 		return nil // the check itself has worked
@@ -59,6 +60,7 @@ func (r *ownerRenewer) renew(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	v := s.verdict.Load()
 	if !s.shouldRecord(v, due) {
 		return nil
@@ -89,8 +91,10 @@ func (s *Spool) recordLastProbe(ctx context.Context) error {
 	if v.err != nil {
 		return nil
 	}
+
 	verdictToProbe := time.Since(v.at) - s.since(&s.workedAt)
 	probedAt := v.identity.At.Add(verdictToProbe) // on the database's clock
+
 	owner, err := s.cfg.owner(ctx)
 	if err != nil {
 		return err
@@ -99,6 +103,7 @@ func (s *Spool) recordLastProbe(ctx context.Context) error {
 	if !sameRun || !probedAt.After(owner.At) {
 		return nil
 	}
+
 	owner.At = probedAt
 	return s.cfg.setOwner(ctx, owner)
 }

@@ -20,19 +20,23 @@ func (f Files) otherAtWork(ctx context.Context, db Database) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	began := time.Now()
 	first, err := f.owner(ctx)
 	if err != nil || first == nil || first.Run == own.Run {
 		return "", err
 	}
+
 	for left := f.maxSilence() - max(own.At.Sub(first.At), 0); time.Since(began) < left; {
 		if !periodic.Sleep(ctx, time.Second) {
 			return "", ctx.Err()
 		}
+
 		owner, err := f.owner(ctx)
 		if err != nil || owner == nil || owner.Run == own.Run {
 			return "", err
 		}
+
 		// An instance that has lost its database writes the record once more, with a time in the past.
 		if owner.At.After(first.At) && owner.At.After(own.At) {
 			return owner.Routes[0], nil

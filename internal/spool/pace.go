@@ -41,6 +41,7 @@ func (s *Spool) beginCall(ctx context.Context) (end func()) {
 	if s.calls.Acquire(ctx, weight) != nil {
 		return func() {} // the call fails at once
 	}
+
 	began := time.Now()
 	return func() {
 		s.timeCall(began)

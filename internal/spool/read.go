@@ -29,6 +29,7 @@ type opened struct {
 // open reads files. It fails if the store fails to read one that isn't skipped.
 func (s *Spool) open(ctx context.Context, files []file) ([]opened, error) {
 	all := s.readAll(ctx, files)
+
 	// Another instance has probably taken in a missing file. But a store that has lost a node may still list it.
 	isMissing := func(o opened) bool { return errors.Is(o.readErr, fs.ErrNotExist) }
 	var listed map[string]bool
@@ -38,6 +39,7 @@ func (s *Spool) open(ctx context.Context, files []file) ([]opened, error) {
 			return nil, err
 		}
 	}
+
 	var first error
 	for i := range all {
 		o := &all[i]
@@ -48,6 +50,7 @@ func (s *Spool) open(ctx context.Context, files []file) ([]opened, error) {
 		if o.readErr != nil {
 			s.reads.Delete(o.name)
 		}
+
 		if s.noteRead(o.name, o.readErr) {
 			o.absent = true
 		} else if o.readErr != nil && first == nil {
@@ -69,12 +72,14 @@ func (s *Spool) readAll(ctx context.Context, files []file) []opened {
 	for i, f := range files {
 		all[i].file = f
 	}
+
 	_ = forEach(all, func(o *opened) error {
 		name := o.name
 		o.absent = s.isCommitted(name)
 		if o.absent {
 			return nil
 		}
+
 		found, begun := s.reads.LoadOrStore(name, &sharedRead{*o, make(chan struct{})})
 		shared, _ := found.(*sharedRead)
 		if !begun {
@@ -82,6 +87,7 @@ func (s *Spool) readAll(ctx context.Context, files []file) []opened {
 			close(shared.done)
 			forgetLater(&s.reads, name)
 		}
+
 		<-shared.done
 		*o = shared.opened
 		return nil
@@ -98,11 +104,13 @@ func (s *Spool) read(ctx context.Context, o *opened) {
 	defer s.beginCall(ctx)()
 	ctx, cancel := context.WithTimeout(ctx, readTimeout*time.Duration(1+o.bytes/stepBytes))
 	defer cancel()
+
 	var content []byte
 	content, o.readErr = s.cfg.Store.Get(ctx, o.name, maxFileSize)
 	if o.readErr != nil {
 		return
 	}
+
 	o.unreadable = decode(s.cfg.Keys, ofRequests, content, &o.content)
 	if o.unreadable != nil {
 		o.content = nil
@@ -141,15 +149,18 @@ func (s *Spool) failureOf(name string) *failure {
 func (s *Spool) noteRead(name string, err error) (skip bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if err == nil || s.storeErr != nil { // if nothing works, the file isn't at fault
 		delete(s.failing, name)
 		return false
 	}
+
 	f := &failure{first: time.Now(), last: time.Now(), err: err}
 	if before := s.failing[name]; before != nil {
 		f.first = before.first
 	}
 	s.failing[name] = f
+
 	if f.skips() {
 		s.cfg.Logger.Error().Str("file", name).Err(err).Msg("a file of the spool can't be read, so it is skipped for now")
 	}

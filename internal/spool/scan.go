@@ -54,6 +54,7 @@ func (s *Spool) nextScan() *scan {
 func (s *Spool) runAwaitedScans(ctx context.Context, take Take) {
 	var running errgroup.Group
 	running.SetLimit(maxScans)
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -61,12 +62,14 @@ func (s *Spool) runAwaitedScans(ctx context.Context, take Take) {
 			return
 		case <-s.awaited:
 		}
+
 		this := s.scan.Swap(newScan())
 		running.Go(func() error {
 			defer this.end(false)
 			_, err := s.runScan(ctx, take, this) // the regular scans report an error that lasts
 			return err
 		})
+
 		select {
 		case <-this.done:
 		case <-time.After(max(scanGap, s.callTime()/2)):
@@ -81,6 +84,7 @@ func (s *Spool) runRegularScans(ctx context.Context, take Take) {
 			return
 		}
 		s.setTakeErr(err)
+
 		pause := listEvery
 		wake := s.wake
 		switch {
@@ -93,6 +97,7 @@ func (s *Spool) runRegularScans(ctx context.Context, take Take) {
 		case s.recentlyInTrouble():
 			pause = fastListEvery
 		}
+
 		select {
 		case <-ctx.Done():
 			return

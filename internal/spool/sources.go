@@ -29,6 +29,7 @@ func (f Files) WriteSources(ctx context.Context, all Sources) error {
 			copied.Sources = append(copied.Sources, &s)
 		}
 	}
+
 	content, err := encode(f.Keys, ofSources, copied)
 	if err == nil {
 		err = f.Store.Put(ctx, sourcesName, content)

@@ -121,6 +121,7 @@ func (s *Spool) Run(ctx context.Context, take Take) {
 	// The probe and the check log what their failures mean for requests.
 	wg.Go(func() { periodic.Run(ctx, zerolog.Nop(), s.probeTask(), s.checkTask()) })
 	periodic.Run(ctx, s.cfg.Logger, s.ownerTask(), s.measureTask())
+
 	wg.Wait()
 	s.leave(context.WithoutCancel(ctx))
 }

@@ -38,30 +38,41 @@ const (
 
 // runScan takes in the oldest files, and reports whether it found any. awaited ends as soon as they are committed.
 func (s *Spool) runScan(ctx context.Context, take Take, awaited *scan) (took bool, err error) {
-	if s.foreign() != nil || (s.DatabaseDown() && s.behind.Load()) {
+	if s.foreign() != nil {
 		return false, nil
 	}
+	if s.DatabaseDown() && s.behind.Load() {
+		return false, nil
+	}
+
 	began := time.Now()
 	seen, whole, err := s.oldest(ctx)
 	if err != nil {
 		return false, err
 	}
-	few := (len(seen) <= fewFiles && countRequests(seen) <= fewRequests) ||
-		(whole && time.Since(seen[0].at).Abs() < fewCalls*s.pace())
+
+	isShort := len(seen) <= fewFiles && countRequests(seen) <= fewRequests
+	isRecent := whole && len(seen) > 0 && time.Since(seen[0].at).Abs() < fewCalls*s.pace()
+	few := isShort || isRecent
 	s.behind.Store(!few)
+
 	if len(seen) == 0 {
 		s.emptyAt.Store(int64(began.Sub(s.started)))
 		awaited.end(true)
 		return false, nil
 	}
 	s.noteTrouble()
-	if s.DatabaseDown() || (!few && awaited != nil) {
+
+	isAwaited := awaited != nil
+	tooManyToAwait := isAwaited && !few // a regular scan takes them in, with the lease
+	if s.DatabaseDown() || tooManyToAwait {
 		s.behind.Store(true)
 		return false, nil
 	}
-	if ok, err := s.mayTake(ctx, awaited != nil); !ok {
+	if ok, err := s.mayTake(ctx, isAwaited); !ok {
 		return false, err
 	}
+
 	// A list is not atomic. It may have a file, but lack an older one that was written while it ran. That older one is in
 	// the next list. The first files are read meanwhile.
 	var reading sync.WaitGroup
@@ -71,8 +82,10 @@ func (s *Spool) runScan(ctx context.Context, take Take, awaited *scan) (took boo
 	if err != nil {
 		return false, err
 	}
-	last := seen[len(seen)-1].name
-	files = slices.DeleteFunc(files, func(f file) bool { return f.name > last })
+
+	// A file after the end of the first list may in turn have an older one that the second list lacks.
+	lastSeen := seen[len(seen)-1].name
+	files = slices.DeleteFunc(files, func(f file) bool { return f.name > lastSeen })
 	return s.takeFiles(ctx, take, files, awaited)
 }
 
@@ -84,10 +97,12 @@ func (s *Spool) takeFiles(ctx context.Context, take Take, files []file, awaited 
 		if err != nil {
 			return false, err
 		}
+
 		files = files[len(step):]
 		if len(files) == 0 {
 			awaited.end(true)
 		}
+
 		if err := s.removeAll(ctx, committed); err != nil || len(files) == 0 {
 			return true, err
 		}
@@ -95,6 +110,7 @@ func (s *Spool) takeFiles(ctx context.Context, take Take, files []file, awaited 
 			return true, err
 		}
 	}
+
 	awaited.end(true)
 	return true, nil
 }
@@ -104,6 +120,7 @@ func (s *Spool) mayTake(ctx context.Context, withoutLease bool) (bool, error) {
 	if err := errors.Join(s.cfg.Unable(), s.CheckOwner(ctx, verdictValid)); err != nil || withoutLease {
 		return err == nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	id, err := s.cfg.ID(ctx)
@@ -119,10 +136,12 @@ func (s *Spool) oldest(ctx context.Context) (files []file, whole bool, err error
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	defer s.timeCall(time.Now())
+
 	page := bucketPage
 	if s.cfg.isFolder() {
 		page = folderPage
 	}
+
 	for name, err := range s.cfg.Store.List(ctx, waitingFolder) {
 		if err != nil {
 			return nil, false, fmt.Errorf("list the spool: %w", err)
@@ -135,6 +154,7 @@ func (s *Spool) oldest(ctx context.Context) (files []file, whole bool, err error
 			break
 		}
 	}
+
 	slices.SortFunc(files, func(a, b file) int { return strings.Compare(a.name, b.name) }) // not every store does
 	return files, len(files) < page, nil
 }
@@ -159,13 +179,16 @@ func nextStep(files []file) []file {
 func (s *Spool) commit(ctx context.Context, take Take, files []file) ([]opened, error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
+
 	all, err := s.open(ctx, files)
 	if err != nil {
 		return nil, err
 	}
+
 	s.committing.Lock()
 	defer s.committing.Unlock()
 	all = slices.DeleteFunc(all, func(o opened) bool { return o.absent || s.isCommitted(o.name) })
+
 	var requests []*Request
 	for _, o := range all {
 		requests = append(requests, o.content...)
@@ -175,6 +198,7 @@ func (s *Spool) commit(ctx context.Context, take Take, files []file) ([]opened, 
 			return nil, fmt.Errorf("commit spooled requests: %w", err)
 		}
 	}
+
 	for _, o := range all {
 		s.committed.Store(o.name, true)
 		s.reads.Delete(o.name)
@@ -216,14 +240,17 @@ func (s *Spool) remove(ctx context.Context, o *opened) error {
 	if o.unreadable != nil || slices.ContainsFunc(o.content, func(r *Request) bool { return r.Held != "" }) {
 		s.used.Store(true) // so that all instances list the held files again
 	}
+
 	if o.unreadable != nil {
 		s.cfg.Logger.Error().Str("file", o.name).Err(o.unreadable).Msg("a file of the spool waits for an operator")
 		return s.cfg.move(ctx, o.name, heldFolder+path.Base(o.name))
 	}
+
 	held, err := s.hold(ctx, o)
 	if err != nil {
 		return fmt.Errorf("set aside requests of %s: %w", o.name, err)
 	}
+
 	if err := s.cfg.Store.Delete(ctx, o.name); err != nil {
 		return fmt.Errorf("delete %s: %w", o.name, err)
 	}
@@ -248,6 +275,7 @@ func (s *Spool) hold(ctx context.Context, o *opened) (held int, err error) {
 			}
 		}
 	}
+
 	for g, requests := range groups {
 		if err := s.cfg.put(ctx, heldFolder, o.at, ids[g], requests); err != nil {
 			return held, err

@@ -46,9 +46,11 @@ func (s *Spool) Write(r *Request, limit time.Duration) error {
 		return err
 	}
 	s.noteTrouble()
+
 	w := &write{r, s.gap(limit), make(chan error, 1)}
 	timeout := time.NewTimer(limit)
 	defer timeout.Stop()
+
 	select {
 	case s.writes <- w:
 	case <-s.stopped:
@@ -56,6 +58,7 @@ func (s *Spool) Write(r *Request, limit time.Duration) error {
 	case <-timeout.C:
 		return errLate
 	}
+
 	select {
 	case err := <-w.done:
 		return err
@@ -85,6 +88,7 @@ func (s *Spool) runWriter(ctx context.Context) {
 	)
 	defer running.Wait()
 	defer close(s.stopped)
+
 	for {
 		var gapEnds <-chan time.Time
 		switch rest := gap - time.Since(began); {
@@ -102,6 +106,7 @@ func (s *Spool) runWriter(ctx context.Context) {
 			size = 0
 			began = time.Now()
 		}
+
 		more := s.writes
 		if size >= fileBytes {
 			more = nil
@@ -134,6 +139,7 @@ func (s *Spool) writeFile(ctx context.Context, writes []*write) {
 	for i, w := range writes {
 		requests[i] = w.request
 	}
+
 	content, err := encode(s.cfg.Keys, ofRequests, requests)
 	if err == nil {
 		// The machine's clock orders the files. The estimate of the database's clock jitters by milliseconds.
@@ -143,15 +149,18 @@ func (s *Spool) writeFile(ctx context.Context, writes []*write) {
 		name := func() string { return nameOf(waitingFolder, at, newID(), len(requests), len(content)) }
 		err = s.putPatiently(ctx, name, content)
 	}
+
 	s.setBroken(err)
 	if err != nil {
 		finish(writes, fmt.Errorf("write to the spool: %w", err))
 		return
 	}
+
 	s.bytes.Add(int64(len(content)))
 	s.metrics.written.Add(float64(len(requests)))
 	s.used.Store(true)
 	s.noteTrouble()
+
 	finish(writes, nil)
 	signal(s.wake)
 }
@@ -162,9 +171,11 @@ func (s *Spool) putPatiently(ctx context.Context, name func() string, content []
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	results := make(chan error, tries)
 	for try := range tries {
 		running.Go(func() { results <- s.cfg.Store.Put(ctx, name(), content) })
+
 		var late <-chan time.Time
 		if !s.cfg.isFolder() { // there, a second try would wait for the same disk
 			late = time.After(nextTry << try * time.Duration(1+len(content)/(8*fileBytes)))
