@@ -114,13 +114,20 @@ func (db *DB) Save(ctx context.Context, incidents []Incident) error {
 			args["summary"] = inbox.ValidText(i.Summary)
 		}
 		if i.ID == 0 {
-			args["source"], args["handler"], args["name"] = i.SourceID, i.HandlerID, i.Name
-			args["began"], args["opened"] = i.BeganAt, i.OpenedAt
+			args["source"] = i.SourceID
+			args["handler"] = i.HandlerID
+			args["name"] = i.Name
+			args["began"] = i.BeganAt
+			args["opened"] = i.OpenedAt
 			batch.Queue(openIncident, args)
 			continue
 		}
-		args["id"], args["closed"], args["settled"] = i.ID, pg.OrNullTime(i.ClosedAt), i.settled
-		args["notices"], args["told_severity"], args["told"] = i.notices, string(i.toldSeverity), pg.OrNullTime(i.toldAt)
+		args["id"] = i.ID
+		args["closed"] = pg.OrNullTime(i.ClosedAt)
+		args["settled"] = i.settled
+		args["notices"] = i.notices
+		args["told_severity"] = string(i.toldSeverity)
+		args["told"] = pg.OrNullTime(i.toldAt)
 		args["told_kinds"] = i.toldKinds
 		batch.Queue(changeIncident, args)
 	}

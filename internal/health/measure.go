@@ -79,7 +79,8 @@ func ReadAnswers(
 			list = append(list, s)
 		}
 		if of := list[at].Answers.Of(kind); of != nil { // otherwise it is from a later release
-			*of, list[at].Answers.At = t, now
+			*of = t
+			list[at].Answers.At = now
 		}
 		return nil
 	})
@@ -133,7 +134,8 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	rows, _ = conn.Query(ctx, readInstancesBriefly)
 	instances, err := pgx.CollectRows(rows, scanInstance)
 	running := live(instances, v.At)
-	v.Counts.Limits, v.Counts.Rises = limitsOf(running), RisesOf(running)
+	v.Counts.Limits = limitsOf(running)
+	v.Counts.Rises = RisesOf(running)
 	if within == nil {
 		v.Counts.Instances = instances
 	}

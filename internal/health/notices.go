@@ -37,7 +37,7 @@ func (w *Watcher) announce(ctx context.Context, incidents []Incident, latest *As
 			}
 			notice := w.notice(ctx, &i, due, now, latest)
 			if err = limited(ctx, func(ctx context.Context) error { return w.cfg.Tell(ctx, notice) }); err == nil {
-				i.notices = i.notices + 1
+				i.notices++
 				i.toldSeverity = i.Severity
 				i.toldKinds = i.kinds
 				i.toldAt = now

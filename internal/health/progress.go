@@ -111,7 +111,10 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 	args := pg.WithReach(within, pgx.StrictNamedArgs{})
 	v.Counts.Progress = all
 	rows, _ := pool.Query(ctx, readClaims, pg.Planned, args)
-	_, err := pgx.ForEachRow(rows, []any{&id, &p.Retrying, &p.LongestLease}, func() error { all[id] = p; return nil })
+	_, err := pgx.ForEachRow(rows, []any{&id, &p.Retrying, &p.LongestLease}, func() error {
+		all[id] = p
+		return nil
+	})
 	for _, h := range v.Handlers {
 		if h.Backlog[inbox.Failed].N+h.Backlog[inbox.ManualRequired].N+all[h.HandlerID].Retrying > 1 {
 			suspects = append(suspects, h.HandlerID)

@@ -169,7 +169,10 @@ func (r *Reporter) describe() tally.Instance {
 		r.faultsSince = now
 	}
 	maps.DeleteFunc(r.failures, func(_ string, f tally.Failure) bool { return now.Sub(f.Until) > patience })
-	r.self.At, r.self.Ready, r.self.Faults, r.self.Tasks = now, ready, faults, r.Tasks()
+	r.self.At = now
+	r.self.Ready = ready
+	r.self.Faults = faults
+	r.self.Tasks = r.Tasks()
 	if r.slots != nil {
 		r.self.Slots, r.self.Rises = r.slots()
 	}

@@ -101,7 +101,7 @@ func lossText(shared []NamedTrouble) string {
 	)
 	for _, s := range shared {
 		if s.Database {
-			refused = refused + s.Affected
+			refused += s.Affected
 			sources = append(sources, s.Name)
 		}
 	}

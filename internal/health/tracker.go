@@ -96,7 +96,8 @@ func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next 
 func (tr *Tracker) observe(open *Incident, t tally.Trouble, now time.Time) {
 	openedByFormerLeader := open != nil && tr.warning.until.IsZero()
 	if openedByFormerLeader {
-		tr.warning.until, tr.critical.until = now, now
+		tr.warning.until = now
+		tr.critical.until = now
 	}
 	tr.warning.see(t, t.Severity != "", now)
 	tr.critical.see(t, t.Severity == tally.Critical, now)

@@ -43,7 +43,8 @@ func measureTypes(
 	if _, err := pgx.ForEachRow(rows, []any{&id, &source, &receivedAt, &failedAt, &status}, func() error {
 		messages.Add(id, receivedAt)
 		from = append(from, source)
-		firstFailed[id], statuses[id] = failedAt, status
+		firstFailed[id] = failedAt
+		statuses[id] = status
 		return nil
 	}); err != nil || len(firstFailed) == 0 {
 		return tally.Types{}, err
