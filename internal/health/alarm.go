@@ -31,7 +31,7 @@ type Alarm struct {
 	inherited bool                      // the predecessor has been considered
 	onlyPaged bool                      // the notice is only for the handlers at which an alert stays open
 
-	notice inbox.Notice   // the latest; zero if none is owed
+	notice inbox.Notice   // the latest; zero if none is due
 	number int64          // of that notice
 	told   map[int64]bool // the handlers that have got it
 	since  time.Time      // the start of its outage
@@ -112,14 +112,18 @@ func (a *Alarm) tell(ctx context.Context) error {
 	if a.notice.ID == "" {
 		return nil
 	}
+
 	handlers := slices.DeleteFunc(a.Handlers(a.notice), func(h *inbox.Handler) bool {
-		return a.told[h.ID] || (h.CreatedAt.After(a.notice.At) && a.notice.Type == inbox.NoticeIncidentClosed) ||
-			(a.onlyPaged && h.Format != inbox.FormatPagerDuty)
+		createdAfterClosing := h.CreatedAt.After(a.notice.At) && a.notice.Type == inbox.NoticeIncidentClosed
+		isExcluded := a.onlyPaged && h.Format != inbox.FormatPagerDuty
+		return a.told[h.ID] || createdAfterClosing || isExcluded
 	})
+
 	reached, err := a.Send.toAll(ctx, handlers, a.number, a.notice)
 	for _, id := range reached {
 		a.told[id] = true
 	}
+
 	if err == nil && len(a.told) > 0 && a.notice.Type == inbox.NoticeIncidentOpened {
 		a.toldAt.Store(new(a.Clock()))
 	}
@@ -140,6 +144,7 @@ func (send SendFunc) toAll(
 		sending.Go(func() { failures[i] = send(ctx, h, number, n) })
 	}
 	sending.Wait()
+
 	for i, h := range handlers {
 		if failures[i] == nil {
 			reached = append(reached, h.ID)

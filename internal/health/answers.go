@@ -34,7 +34,9 @@ func (v *Verdict) answers(s *inbox.SourceStats, alsoUnsigned bool) {
 	missed := refused(s, tally.Missed)
 	unproven := refused(s, tally.Unproven)
 	v.refusals(s, missed, isMany(&missed.Tally), settle)
+
 	v.outage(s, refused(s, tally.Unstored))
+
 	authentic := instant.Latest(missed.Last, s.Answers.Unstored.Last)
 	if authentic.After(instant.Latest(unproven.First, s.LastAccepted)) {
 		heard := *s // the provider signs correctly, so the others are a stranger's although nothing is taken
@@ -43,7 +45,9 @@ func (v *Verdict) answers(s *inbox.SourceStats, alsoUnsigned bool) {
 	} else {
 		v.refusals(s, unproven, false, usualGap(s, unproven))
 	}
+
 	v.unsigned(s, refused(s, tally.Unsigned), alsoUnsigned)
+
 	foreign := refused(s, tally.Foreign)
 	explained := foreign.Last.Before(v.Unsigned.Last.Add(reportLag)) && foreign.Last.Sub(s.LastAccepted) < activeFor
 	if !explained {
@@ -60,9 +64,12 @@ func (v *Verdict) unsigned(s *inbox.SourceStats, r Refused, alsoUnsigned bool) {
 	acceptsOthers := s.LastAccepted.After(r.First) || s.LastAccepted.After(r.Last.Add(-patience))
 	silence, steady := unusualSilence(s.Answers.Before)
 	continues := r.InARow >= inbox.RefusedRun && r.Last.Sub(s.LastAccepted) >= silence && v.recent(r.Last, activeFor)
+	replacesTraffic := steady && continues
+	signatureIsLost := !alsoUnsigned && !acceptsOthers
+
 	switch {
 	case r.Total == 0:
-	case s.LastAccepted.IsZero(), steady && continues, !alsoUnsigned && !acceptsOthers:
+	case s.LastAccepted.IsZero(), replacesTraffic, signatureIsLost:
 		v.refusals(s, r, false, patience)
 	case v.recent(r.Last, keptFor):
 		v.Unsigned = r.Tally
@@ -86,13 +93,16 @@ func unusualSilence(t tally.Traffic) (silence time.Duration, steady bool) {
 // taken nothing since it was changed, or if two in a row weren't taken and none was taken for the time quiet.
 func (v *Verdict) refusals(s *inbox.SourceStats, r Refused, many bool, quiet time.Duration) {
 	trouble := tally.Trouble{Severity: tally.Critical, Since: instant.Latest(r.First, s.LastAccepted)}
+	refusesSinceChange := r.InARow > 0 && s.New()
+	keepsRefusing := r.InARow > 1 && !v.recent(s.LastAccepted, quiet)
+
 	switch {
 	case s.Changed.After(r.Last):
 		v.unconfirmed(s, r)
 	case many && !s.LastAccepted.After(r.Last.Add(settle)):
 		trouble.Since = r.ManySince
 		v.notTaken(inbox.HealthFailing, r, trouble)
-	case r.InARow > 0 && s.New(), r.InARow > 1 && !v.recent(s.LastAccepted, quiet):
+	case refusesSinceChange, keepsRefusing:
 		v.notTaken(inbox.HealthFailing, r, trouble)
 	case r.Total >= fewestOfMany && v.recent(r.Last, patience):
 		v.notTaken(inbox.HealthDegraded, r, tally.Trouble{Severity: tally.Warning, Since: r.First, Until: r.Last})
@@ -131,18 +141,21 @@ func (v *Verdict) outage(s *inbox.SourceStats, r Refused) {
 	} else if r.InARow < 2 {
 		return
 	}
+
 	if lasted := r.Last.Sub(trouble.Since); r.InARow > 0 && lasted >= patience {
 		trouble.Until = instant.EarliestSet(v.now, r.Last.Add(min(2*lasted/time.Duration(r.InARow), activeFor)))
 	}
 	if !v.recent(trouble.Until, patience) {
 		return
 	}
+
 	// An incident can still follow the repair, when it can be stored again.
 	trouble.Shared = true
 	trouble.Database = true
 	trouble.Affected = r.Total
 	v.Unstored = r
 	v.trouble(trouble)
+
 	if v.recent(trouble.Until, 2*settle) && !s.LastAccepted.After(r.Last.Add(settle)) {
 		v.Unstored.State = inbox.HealthFailing
 		v.raise(inbox.HealthFailing)
@@ -153,10 +166,11 @@ func (v *Verdict) outage(s *inbox.SourceStats, r Refused) {
 // so they are a warning if nothing else has come for long.
 func (v *Verdict) strangers(s *inbox.SourceStats, r Refused) {
 	var trouble tally.Trouble
-	if r.InARow >= inbox.RefusedRun && r.Last.Sub(r.First) >= patience && v.recent(r.Last, keptFor) &&
-		!v.recent(s.LastAccepted, activeFor) {
+	hasLasted := r.InARow >= inbox.RefusedRun && r.Last.Sub(r.First) >= patience
+	if hasLasted && v.recent(r.Last, keptFor) && !v.recent(s.LastAccepted, activeFor) {
 		trouble.Severity = tally.Warning
 	}
+
 	switch {
 	case r.InARow == 0 || s.RefusedInARow == 0: // the quarantine has nothing to show
 	case s.Refusal == nil:
@@ -170,10 +184,17 @@ func (v *Verdict) strangers(s *inbox.SourceStats, r Refused) {
 func (v *Verdict) disabled(s *inbox.SourceStats) {
 	v.Cause = Paused
 	v.raise(inbox.HealthPaused)
+
 	r := refused(s, tally.Unproven)
-	if r.Reason == inbox.SourceDisabled && r.Last.After(s.Changed) && v.recent(r.Last, activeFor) &&
-		(r.InARow >= inbox.RefusedRun || (r.InARow > 1 && r.Last.Sub(instant.Latest(r.First, s.Changed)) >= patience)) {
-		trouble := tally.Trouble{Severity: tally.Critical, Since: instant.Latest(r.First, s.Changed)}
+	stillGetsRequests := r.Reason == inbox.SourceDisabled && r.Last.After(s.Changed) && v.recent(r.Last, activeFor)
+	if !stillGetsRequests {
+		return
+	}
+
+	since := instant.Latest(r.First, s.Changed)
+	hasLasted := r.InARow > 1 && r.Last.Sub(since) >= patience
+	if r.InARow >= inbox.RefusedRun || hasLasted {
+		trouble := tally.Trouble{Severity: tally.Critical, Since: since}
 		v.notTaken(inbox.HealthFailing, r, trouble)
 	}
 }
@@ -190,6 +211,7 @@ func (v *Verdict) decide(state inbox.HealthState, cause Cause, r Refused, troubl
 		v.Refused = r
 	}
 	v.raise(state)
+
 	trouble.Shared = r.Reason == tally.Misconfigured // at an instance, not at the source
 	trouble.Affected = r.Total
 	if trouble.Severity != "" {
@@ -207,10 +229,12 @@ func refused(s *inbox.SourceStats, kind tally.Kind) Refused {
 	if s.LastAccepted.After(r.Last.Add(reportLag)) {
 		r.InARow = 0
 	}
+
 	reason, at := "signature_mismatch", s.LastRefused
 	if s.Refusal != nil {
 		reason, at = s.Refusal.For, s.Refusal.At
 	}
+
 	counted := instant.Latest(a.Missed.Last, a.Unproven.Last, a.Foreign.Last).Add(time.Second)
 	if r.InARow == 0 && at.After(counted) && tally.KindOf(reason, true) == kind {
 		n := int64(s.RefusedInARow)

@@ -26,6 +26,7 @@ func (w *Watcher) check(name, kind string, find func(context.Context) (string, e
 		if err != nil {
 			return settle, err
 		}
+
 		if text != "" {
 			err = errors.New(text)
 		}
@@ -35,6 +36,7 @@ func (w *Watcher) check(name, kind string, find func(context.Context) (string, e
 		}
 		return checkEvery, nil
 	}
+
 	return periodic.Task{Name: name, Timeout: probeTimeout + storeTimeout, Step: step}
 }
 
@@ -64,12 +66,14 @@ func Probe(ctx context.Context, via http.RoundTripper, baseURL string) (expires 
 	if err != nil {
 		return expires, err
 	}
+
 	noRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	answer, err := (&http.Client{Transport: via, Timeout: probeTimeout, CheckRedirect: noRedirect}).Do(request)
 	if err != nil {
 		return expires, err
 	}
 	defer answer.Body.Close()
+
 	if answer.StatusCode > http.StatusNotImplemented {
 		return expires, errors.New("it responds with " + answer.Status)
 	}
@@ -100,22 +104,26 @@ func (w *Watcher) CheckPublicURL(conn pg.Conn, via http.RoundTripper, url string
 			_, err := conn.Exec(ctx, noteReached, url)
 			return "", pg.MapError(err)
 		}
+
 		if w.cfg.Clock().Sub(last) > 2*checkEvery { // also after another leader's term
 			since = w.cfg.Clock()
 		}
 		last = w.cfg.Clock()
+
 		var sources []int64
 		for _, s := range w.cfg.Snapshot().Sources {
 			if s.TakesRequests() && (s.PublicURL == "" || strings.HasPrefix(s.PublicURL, url)) {
 				sources = append(sources, s.ID)
 			}
 		}
+
 		var counts bool
 		if err := conn.QueryRow(ctx, stillReached, url, sources, since.Add(settle)).Scan(&counts); !counts {
 			return "", pg.MapError(err)
 		}
 		return fmt.Sprintf("the public URL has failed since %s, and no webhook arrives: %s", formatTime(since), failure), nil
 	}
+
 	certificate := func(ctx context.Context) (string, error) {
 		expires, _ := Probe(ctx, via, url) // the other task reports failures
 		if expires.IsZero() || expires.Sub(w.cfg.Clock()) > certificateWarning {
@@ -123,6 +131,7 @@ func (w *Watcher) CheckPublicURL(conn pg.Conn, via http.RoundTripper, url string
 		}
 		return "the certificate of " + url + " expires at " + formatTime(expires), nil
 	}
+
 	return []periodic.Task{
 		w.check("public_url", PublicURLFailing, reach), w.check("certificate", CertificateExpiring, certificate),
 	}

@@ -93,6 +93,7 @@ func (db *DB) Report(
 			"last": pg.Column(sources, func(id *int64) time.Time { return counts.Taken[*id].Last }),
 		})
 	}
+
 	if keys := slices.Collect(maps.Keys(counts.Tallies)); len(keys) > 0 {
 		list := pg.Column(keys, func(k *tally.Key) tally.Tally { return counts.Tallies[*k] })
 		batch.Queue(addTallies, pgx.StrictNamedArgs{
@@ -110,11 +111,13 @@ func (db *DB) Report(
 			"samples":  pg.Column(list, func(t *tally.Tally) int64 { return t.Sample }),
 		})
 	}
+
 	batch.Queue(saveInstance, pgx.StrictNamedArgs{"name": self.Name, "state": encode(self)})
 	batch.Queue(readInstancesBriefly).Query(func(rows pgx.Rows) (err error) {
 		instances, err = pgx.CollectRows(rows, scanInstance)
 		return err
 	})
+
 	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
 		return nil, fmt.Errorf("report to the database: %w", pg.MapError(err))
 	}
@@ -170,6 +173,7 @@ func (db *DB) Tidy(ctx context.Context) error {
 	if err := db.pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM tally)`).Scan(&found); err != nil || !found {
 		return pg.MapError(err)
 	}
+
 	_, err := db.pool.Exec(ctx, tidyTallies, pg.Planned, pgx.StrictNamedArgs{
 		"settle": reportLag, "different": inbox.DifferentBody, "skips": skipsKept, "kept": keptFor,
 	})

@@ -44,6 +44,7 @@ func (f *FallbackWatcher) Run(ctx context.Context) error {
 		f.alarmed.Store(false)
 		clear(w.trackers)
 	}
+
 	// It does nothing at first: after an outage of the database, a processor may merely not have reported yet.
 	periodic.Lead(ctx, w.cfg.Logger, w.cfg.Leading, reset,
 		periodic.Task{Name: fallbackTask, Delay: patience - confirmFor, Every: reportEvery, Do: turn})

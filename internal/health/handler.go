@@ -23,6 +23,7 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 	if v.recent(m.DoneAt, activeFor) && !strings.Contains(m.sinceSuccess(), inbox.AttemptFailed) {
 		v.raise(inbox.HealthHealthy)
 	}
+
 	switch {
 	case h.SecretFault != "":
 		v.fail(SecretUnusable, tally.Trouble{Shared: true})
@@ -37,45 +38,59 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 	default:
 		v.deliveries(h, m)
 	}
+
 	if m.count(inbox.ManualRequired) > 0 || m.Skipped.Total > 0 || m.Sourceless {
 		v.warn(tally.Trouble{})
 	}
 	if m.ExpiredLease.N > 0 {
 		v.warn(tally.Trouble{Shared: true})
 	}
+
 	// A break of order is over as soon as it is known, so its Since lets the incident open at once. The replay of a
 	// finished delivery opens none, because the operator may mean it.
 	if at := m.OrderBreaks.At; v.recent(at, patience) {
 		v.warn(tally.Trouble{Since: at.Add(-patience), Until: at, Sudden: "order_broken"})
 	}
+
 	// The state stays degraded, because the failures may be intended.
 	if skipped := &m.Skipped; skipped.Total >= inbox.RefusedRun && m.DoneAt.Before(skipped.First.Add(reportLag)) {
 		v.trouble(tally.Trouble{Severity: tally.Critical, Since: skipped.First})
 	}
+
 	v.Trouble.Affected = m.Skipped.Total +
 		m.count(inbox.Pending, inbox.Processing, inbox.Failed, inbox.Waiting, inbox.ManualRequired)
 	return v
 }
 
-// deliveries judges a handler by whether its messages get through. Its cases are the rules of docs/health.md.
+// deliveries judges a handler by whether its messages get through. Its cases are the rules of
+// docs/design/rules-health.md.
 //
-// Wait.Since is when owed work last made progress. Wait.Oldest is when the handler's attempts began to fail.
+// Wait.Since is when due deliveries last made progress. Wait.Oldest is when the handler's attempts began to fail.
 func (v *Verdict) deliveries(h *inbox.Handler, m *HandlerFacts) {
 	// Excused failures leave their deliveries PENDING, which must not hide an outage.
 	mayBeExcused := h.MaxConcurrency > h.Concurrency && m.hasWork(h) && v.recent(m.FailedAt, failureDelay)
+	failuresBlameHandler := (m.hasFailures() || mayBeExcused) && m.isToBlame(h)
 	stillFails := v.stillFails(h, m)
-	suspect := (m.hasFailures() || mayBeExcused) && m.isToBlame(h)
-	if !stillFails && !suspect && !m.mostlyFails() && !m.hasWork(h) && m.OpenBreaker == nil {
+	breakerIsOpen := m.OpenBreaker != nil
+
+	seemsDown := stillFails || failuresBlameHandler
+	mayBeFailing := seemsDown || breakerIsOpen || m.mostlyFails()
+	if !mayBeFailing && !m.hasWork(h) {
 		v.delays(h, m)
 		return
 	}
+
 	v.raise(inbox.HealthHealthy)
-	since := v.lastProgress(h, m, stillFails || suspect)
+	since := v.lastProgress(h, m, seemsDown)
 	v.Wait = inbox.Wait{Since: since, Count: 1}
 	v.Waited = v.now.Sub(since)
-	noSuccess := !v.recent(m.DoneAt, failureDelay) || 2*len(m.sinceSuccess()) > len(m.Recent)
+
+	noRecentSuccess := !v.recent(m.DoneAt, failureDelay) || m.hasLongFailureRun()
+	failsEveryMessage := failuresBlameHandler && noRecentSuccess
+	noneGetsThrough := stillFails || failsEveryMessage || breakerIsOpen
+
 	switch {
-	case stillFails, suspect && noSuccess, m.OpenBreaker != nil: // none gets through
+	case noneGetsThrough:
 		firstFailure := instant.EarliestSet(since.Add(h.PullEvery), m.FailedAt)
 		v.attemptsFail(h, m, instant.Latest(firstFailure, since.Add(-reportLag)))
 	case m.mostlyFails():
@@ -97,11 +112,12 @@ func (v *Verdict) stillFails(h *inbox.Handler, m *HandlerFacts) bool {
 	if v.before.State != inbox.HealthFailing || m.DoneAt.After(wait.Since) {
 		return false
 	}
+
 	attemptsFailed := !wait.Oldest.IsZero() || m.FailedAt.After(wait.Since)
 	return attemptsFailed && (m.hasFailures() || m.hasWork(h))
 }
 
-// lastProgress returns when owed work last made progress. At a handler that is down, only a success is progress.
+// lastProgress returns when due deliveries last made progress. At a handler that is down, only a success counts.
 func (v *Verdict) lastProgress(h *inbox.Handler, m *HandlerFacts, down bool) time.Time {
 	// The oldest due delivery tells the time without a leader, too. A change may have resumed or fixed the handler.
 	at := instant.Latest(cmp.Or(v.before.Wait.Since, m.OldestDue, v.now), m.DoneAt, h.UpdatedAt)
@@ -127,8 +143,9 @@ func (v *Verdict) attemptsFail(h *inbox.Handler, m *HandlerFacts, began time.Tim
 	}
 	v.raise(inbox.HealthFailing)
 	v.Extent = v.extent(m)
-	stalled := v.Cause != BreakerOpen && m.extendedBy(h) == 0 && v.Waited > limit(h, m) &&
-		v.overdue(m.OldestDue, limit(h, m))
+
+	waitIsExplained := v.Cause == BreakerOpen || m.extendedBy(h) > 0
+	stalled := !waitIsExplained && v.Waited > limit(h, m) && v.overdue(m.OldestDue, limit(h, m))
 	parked := m.count(inbox.ManualRequired) > 0 && v.overdue(m.FailedAt, patience)
 	switch {
 	case stalled, m.FailedAt.Sub(began) >= patience:
@@ -161,13 +178,13 @@ func (v *Verdict) delays(h *inbox.Handler, m *HandlerFacts) {
 	case h.TenantRate > 0 && v.overdue(m.OldestDue, longRetry+h.PullEvery):
 		v.Cause = TenantsWait
 		v.warn(tally.Trouble{})
-	case h.TenantRate == 0 && v.overdue(m.OldestDue, patience+h.PullEvery),
-		m.count(inbox.Waiting) > 0 && m.extendedBy(h) > patience+h.PullEvery:
+	case v.isBehind(h, m):
 		v.Cause = Behind
 		v.warn(tally.Trouble{Shared: true})
 	case m.count(inbox.Failed) > 0:
 		v.Cause = Retrying
 		v.raise(inbox.HealthDegraded)
+
 		after := longRetry
 		if m.count(inbox.Waiting) > 0 { // it may block its key
 			after = patience
@@ -178,12 +195,20 @@ func (v *Verdict) delays(h *inbox.Handler, m *HandlerFacts) {
 	}
 }
 
-// limit returns how long a working handler can be owed work without progress.
+// isBehind reports whether a delivery has been due for long, or may wait behind one whose lease keeps being extended.
+func (v *Verdict) isBehind(h *inbox.Handler, m *HandlerFacts) bool {
+	allowed := patience + h.PullEvery
+	dueForLong := h.TenantRate == 0 && v.overdue(m.OldestDue, allowed)
+	return dueForLong || (m.count(inbox.Waiting) > 0 && m.extendedBy(h) > allowed)
+}
+
+// limit returns how long a working handler can have due deliveries without progress.
 func limit(h *inbox.Handler, m *HandlerFacts) time.Duration {
 	limit := patience
 	if m.count(inbox.Processing) > 0 {
 		limit = max(limit, h.Lease())
 	}
+
 	for _, rate := range []float64{h.Rate(), h.TenantRate} {
 		if rate > 0 {
 			limit += time.Duration(min(1/rate, 1e6) * float64(time.Second))
@@ -193,5 +218,6 @@ func limit(h *inbox.Handler, m *HandlerFacts) time.Duration {
 }
 
 func (v *Verdict) unpolled(h *inbox.Handler, m *HandlerFacts) bool {
-	return h.Pull && !m.OldestDue.IsZero() && m.count(inbox.Processing) == 0 && !v.recent(m.PolledAt, polledWithin)
+	needsWorker := h.Pull && !m.OldestDue.IsZero()
+	return needsWorker && m.count(inbox.Processing) == 0 && !v.recent(m.PolledAt, polledWithin)
 }

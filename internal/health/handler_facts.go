@@ -27,8 +27,17 @@ func (m *HandlerFacts) hasFailures() bool {
 
 // hasWork reports whether a delivery waits for something other than a retry, an operator or the handler's delay.
 func (m *HandlerFacts) hasWork(h *inbox.Handler) bool {
-	return m.count(inbox.Processing) > 0 || !m.OldestDue.IsZero() || (m.count(inbox.Pending) > 0 && h.Delay == 0) ||
-		(m.count(inbox.Waiting) > 0 && m.count(inbox.Pending, inbox.Failed, inbox.ManualRequired) == 0)
+	return m.count(inbox.Processing) > 0 || m.hasDue(h) || m.hasOnlyWaiting()
+}
+
+// hasDue reports whether a delivery is due. A PENDING one counts as due if the handler has no delay.
+func (m *HandlerFacts) hasDue(h *inbox.Handler) bool {
+	return !m.OldestDue.IsZero() || (m.count(inbox.Pending) > 0 && h.Delay == 0)
+}
+
+// hasOnlyWaiting reports whether deliveries wait in lanes, and no pending, failed or parked one can explain that.
+func (m *HandlerFacts) hasOnlyWaiting() bool {
+	return m.count(inbox.Waiting) > 0 && m.count(inbox.Pending, inbox.Failed, inbox.ManualRequired) == 0
 }
 
 // isToBlame reports whether one bad message can't explain the failures since the last success. An alert is never bad.
@@ -37,7 +46,14 @@ func (m *HandlerFacts) isToBlame(h *inbox.Handler) bool {
 	if m.DoneAt.IsZero() && m.count(inbox.Failed) > 1 { // the rows show that before the results are reported
 		return true
 	}
-	return m.Unanswered || strings.Count(run, inbox.AttemptFailed) > 1 || (h.Format != "" && run != "")
+
+	alertFailed := h.Format != "" && run != ""
+	return m.Unanswered || strings.Count(run, inbox.AttemptFailed) > 1 || alertFailed
+}
+
+// hasLongFailureRun reports whether over half of the recent attempts were made after the last success.
+func (m *HandlerFacts) hasLongFailureRun() bool {
+	return 2*len(m.sinceSuccess()) > len(m.Recent)
 }
 
 // mostlyFails reports whether most recent messages didn't get through, and retries don't make up for that.

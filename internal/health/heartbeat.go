@@ -25,12 +25,14 @@ func (w *Watcher) Heartbeat(client *http.Client, target string) periodic.Task {
 		if !w.Works() || limited(ctx, w.cfg.Store.CanNotify) != nil {
 			return reportEvery, periodic.ErrSkipped
 		}
+
 		started := time.Now()
 		err := beat(ctx, client, target)
 		if errors.Is(err, errUnknownCheck) {
 			w.cfg.Note(HeartbeatUnknown, started, err)
 			return heartbeatEvery / 4, err
 		}
+
 		w.cfg.Note(HeartbeatUnknown, started, nil)
 		w.cfg.Note(TaskHeartbeat, started, err)
 		if err != nil {
@@ -46,10 +48,12 @@ var errUnknownCheck = errors.New(`the heartbeat's service answers "OK (not found
 func beat(ctx context.Context, client *http.Client, target string) error {
 	ctx, cancel := context.WithTimeout(ctx, heartbeatTimeout)
 	defer cancel()
+
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)
 	if err != nil {
 		return errors.New("it isn't a valid URL")
 	}
+
 	answer, err := client.Do(request)
 	if withURL, ok := errors.AsType[*url.Error](err); ok {
 		return withURL.Err
@@ -58,6 +62,7 @@ func beat(ctx context.Context, client *http.Client, target string) error {
 		return err
 	}
 	defer answer.Body.Close()
+
 	if body, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)); strings.HasPrefix(string(body), "OK (not found)") {
 		return errUnknownCheck
 	}

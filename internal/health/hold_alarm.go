@@ -45,14 +45,17 @@ func (a *HoldAlarm) step(ctx context.Context) error {
 	if a.over {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, copyhold.AlarmLease-reportEvery)
 	defer cancel()
+
 	active := a.Active()
 	if !active && a.GotWebhook() {
 		if err := a.Store.Raise(ctx); err != nil {
 			return err
 		}
 	}
+
 	stored, err := a.Store.Lease(ctx)
 	if err != nil {
 		return err
@@ -62,6 +65,7 @@ func (a *HoldAlarm) step(ctx context.Context) error {
 	if stored == nil || !stored.Leased {
 		return nil
 	}
+
 	failure := a.tell(ctx, stored)
 
 	// A timeout or a shutdown must not lose what was sent.
@@ -82,6 +86,7 @@ func (a *HoldAlarm) tell(ctx context.Context, stored *copyhold.Alarm) error {
 	handlers := slices.DeleteFunc(a.Handlers(notice), func(h *inbox.Handler) bool {
 		return slices.Contains(stored.Told, h.ID) == stored.Held
 	})
+
 	reached, err := a.Send.toAll(ctx, handlers, number, notice)
 	if stored.Held {
 		stored.Told = append(stored.Told, reached...)
@@ -104,12 +109,14 @@ func (a *HoldAlarm) notice(stored *copyhold.Alarm) (number int64, n inbox.Notice
 			"Otherwise stop the webhooks to this copy, because production doesn't get them.",
 			a.Store.Address, a.Instance),
 	}
+
 	if !stored.Held {
 		number++
 		n.Type = inbox.NoticeIncidentClosed
 		n.At = a.Clock().UTC()
 		n.Text = "The hold of the database " + a.Store.Address + " is lifted, so its messages are delivered."
 	}
+
 	n.ID = fmt.Sprintf("%s/%s/%d", n.Type, n.Incident, number)
 	return number, n
 }

@@ -33,7 +33,7 @@ type Incident struct {
 	toldAt       time.Time
 	kinds        string // of the findings that it has had, separated by spaces; only appended to
 	toldKinds    string
-	settled      bool // it is closed, and no notice is owed
+	settled      bool // it is closed, and no notice is due
 }
 
 // IncidentFilter selects incidents. Fields with zero values don't filter, except Limit.
@@ -113,6 +113,7 @@ func (db *DB) Save(ctx context.Context, incidents []Incident) error {
 		if i.Summary != "" {
 			args["summary"] = inbox.ValidText(i.Summary)
 		}
+
 		if i.ID == 0 {
 			args["source"] = i.SourceID
 			args["handler"] = i.HandlerID
@@ -122,6 +123,7 @@ func (db *DB) Save(ctx context.Context, incidents []Incident) error {
 			batch.Queue(openIncident, args)
 			continue
 		}
+
 		args["id"] = i.ID
 		args["closed"] = pg.OrNullTime(i.ClosedAt)
 		args["settled"] = i.settled
@@ -131,6 +133,7 @@ func (db *DB) Save(ctx context.Context, incidents []Incident) error {
 		args["told_kinds"] = i.toldKinds
 		batch.Queue(changeIncident, args)
 	}
+
 	if err := db.pool.SendBatch(ctx, batch).Close(); err != nil {
 		return fmt.Errorf("store incidents: %w", pg.MapError(err))
 	}
@@ -169,6 +172,7 @@ func (db *DB) CanNotify(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		handler, err := UndeliveredNotice(ctx, tx)
 		if handler != "" {
 			return errors.New("a notice has failed at all its handlers")

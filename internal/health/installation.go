@@ -103,6 +103,7 @@ func Installation(instances []tally.Instance, now time.Time) (problems []Problem
 			}
 			continue
 		}
+
 		for _, f := range in.Failures {
 			switch check, isCheck := checks[f.Task]; {
 			case now.Sub(f.Until) >= patience:
@@ -115,6 +116,7 @@ func Installation(instances []tally.Instance, now time.Time) (problems []Problem
 			}
 		}
 		problems = append(problems, overdueTasks(in, now)...)
+
 		// A fault of one source or handler that all instances share is that source's or handler's own problem.
 		faults := needed(in.Faults, in.Roles, "admin")
 		ableElsewhere := slices.ContainsFunc(running, func(other tally.Instance) bool {
@@ -134,13 +136,11 @@ func Installation(instances []tally.Instance, now time.Time) (problems []Problem
 func overdueTasks(in *tally.Instance, now time.Time) (problems []Problem) {
 	for _, name := range slices.Sorted(maps.Keys(in.Tasks)) {
 		t := in.Tasks[name]
-		explains := func(f tally.Failure) bool {
-			return (f.Task == TaskDatabase && f.Until.Sub(f.Since) >= settle) || strings.Contains(t.Error, f.Error)
-		}
-		if t.FailingSince.IsZero() || t.FailedAt.Sub(t.FailingSince) < patience || strings.Contains(name, "/") ||
-			slices.ContainsFunc(in.Failures, explains) || (in.Faults.Cause != "" && strings.Contains(t.Error, in.Faults.Cause)) {
+		isOverdue := !t.FailingSince.IsZero() && t.FailedAt.Sub(t.FailingSince) >= patience
+		if !isOverdue || strings.Contains(name, "/") || isReported(in, t.Error) {
 			continue
 		}
+
 		p := problem(TaskFailing, tally.Warning, t.FailingSince, now,
 			fmt.Sprintf("The task %s of the instance %s has been failing since %s: %s.",
 				name, in.Name, formatTime(t.FailingSince), strings.TrimRight(t.Error, ".")))
@@ -150,6 +150,15 @@ func overdueTasks(in *tally.Instance, now time.Time) (problems []Problem) {
 		problems = append(problems, p)
 	}
 	return problems
+}
+
+// isReported reports whether one of an instance's failures or faults explains the error of a background task.
+func isReported(in *tally.Instance, taskError string) bool {
+	explains := func(f tally.Failure) bool {
+		return (f.Task == TaskDatabase && f.Until.Sub(f.Since) >= settle) || strings.Contains(taskError, f.Error)
+	}
+	cause := in.Faults.Cause
+	return slices.ContainsFunc(in.Failures, explains) || (cause != "" && strings.Contains(taskError, cause))
 }
 
 // MissingRoles returns a problem for each role that sources or handlers need and no running instance has.
@@ -165,6 +174,7 @@ func MissingRoles(
 			problems = append(problems, p)
 		}
 	}
+
 	need("ingest", "no message is received", slices.ContainsFunc(sources, func(s *inbox.Source) bool { return s.Enabled }))
 	need("admin", "no worker can pull deliveries",
 		slices.ContainsFunc(handlers, func(h *inbox.Handler) bool { return h.Pull && !h.Paused }))
@@ -186,6 +196,7 @@ func inherited(f tally.Failure, in *tally.Instance, instances []tally.Instance) 
 			last = instant.Latest(last, at)
 		}
 	}
+
 	if f.Task == TaskDatabase && f.Since.Before(in.StartedAt.Add(reportLag)) {
 		f.Since = instant.EarliestSet(last, f.Since)
 	}
@@ -204,11 +215,14 @@ func taskProblem(in *tally.Instance, f tally.Failure, running []tally.Instance) 
 			in.Name, f.Task, formatTime(f.Since), formatTime(f.Until), f.Error)
 	}
 	p.NeedsDatabase = !slices.Contains(tasksBesideDatabase, f.Task)
+
 	role, vital := vitalTasks[f.Task]
-	if vital && !slices.ContainsFunc(running, func(other tally.Instance) bool {
-		return (role == "" || slices.Contains(other.Roles, role)) && other.StartedAt.Before(f.Until) &&
-			!slices.ContainsFunc(other.Failures, func(theirs tally.Failure) bool { return theirs.Task == f.Task })
-	}) {
+	isSameTask := func(theirs tally.Failure) bool { return theirs.Task == f.Task }
+	hasDoneIt := func(other tally.Instance) bool {
+		hasRole := role == "" || slices.Contains(other.Roles, role)
+		return hasRole && other.StartedAt.Before(f.Until) && !slices.ContainsFunc(other.Failures, isSameTask)
+	}
+	if vital && !slices.ContainsFunc(running, hasDoneIt) {
 		p.Severity = tally.Critical
 	}
 	return p
@@ -240,8 +254,13 @@ func within(a, b tally.Faults) bool {
 func replaces(other, in *tally.Instance) bool {
 	own := needed(in.Faults, in.Roles, "")
 	theirs := needed(other.Faults, in.Roles, "")
-	return other.Ready && theirs.Version >= own.Version && within(theirs, own) && !within(own, theirs) &&
-		!slices.ContainsFunc(in.Roles, func(role string) bool { return !slices.Contains(other.Roles, role) })
+	if !other.Ready || theirs.Version < own.Version {
+		return false
+	}
+
+	canUseMoreSecrets := within(theirs, own) && !within(own, theirs)
+	otherLacks := func(role string) bool { return !slices.Contains(other.Roles, role) }
+	return canUseMoreSecrets && !slices.ContainsFunc(in.Roles, otherLacks)
 }
 
 func has(sorted []int64, id int64) bool {

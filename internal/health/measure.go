@@ -68,6 +68,7 @@ func ReadAnswers(
 		kind tally.Kind
 		t    tally.Tally
 	)
+
 	args := pg.WithReach(within, pgx.StrictNamedArgs{"enabled": enabled})
 	delete(args, "handlers")
 	rows, _ := conn.Query(ctx, readAnswers, args)
@@ -78,12 +79,14 @@ func ReadAnswers(
 			at = len(list)
 			list = append(list, s)
 		}
+
 		if of := list[at].Answers.Of(kind); of != nil { // otherwise it is from a later release
 			*of = t
 			list[at].Answers.At = now
 		}
 		return nil
 	})
+
 	for i := 0; i < len(list) && err == nil; i++ {
 		if s, before := &list[i], &list[i].Answers.Before; s.Answers.Unsigned.InARow > 0 && !s.LastAccepted.IsZero() {
 			err = conn.QueryRow(ctx, readTrafficBefore, pg.Planned, pgx.StrictNamedArgs{
@@ -102,6 +105,7 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	if err := measureProgress(ctx, conn, within, v); err != nil {
 		return err
 	}
+
 	var (
 		d    tally.Discard
 		kind tally.Kind
@@ -120,17 +124,20 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	if err != nil {
 		return err
 	}
+
 	rows, _ = conn.Query(ctx, readDeletedSources)
 	v.Counts.DeletedSources, err = pgx.CollectRows(rows, pgx.RowTo[string])
 	slices.Sort(v.Counts.DeletedSources)
 	if err != nil {
 		return err
 	}
+
 	mark, err := copyhold.Read(ctx, conn)
 	v.Counts.HeldBy = mark.HeldBy
 	if err != nil && !errors.Is(err, copyhold.ErrOldSchema) {
 		return err
 	}
+
 	rows, _ = conn.Query(ctx, readInstancesBriefly)
 	instances, err := pgx.CollectRows(rows, scanInstance)
 	running := live(instances, v.At)

@@ -19,57 +19,86 @@ const (
 	laterReminders = 24 * time.Hour
 )
 
-// announce stores the notices that the incidents owe. It stops at the first failure, and the next turn goes on. The
-// ids of notices are derived from the stored incident, so a repeated notice is a duplicate. latest may be nil.
+// announce stores the notices that are due, and saves the incidents that this has changed. It stores no notice after
+// the first failure, and the next turn continues. The ids of notices are derived from the stored incident, so a
+// repeated notice is a duplicate. latest may be nil.
 func (w *Watcher) announce(ctx context.Context, incidents []Incident, latest *Assessed) (err error) {
 	if len(incidents) == 0 {
 		return nil
 	}
+
 	// Without a subscriber an open incident stays unannounced, so a handler that is created later learns of it.
-	heard := slices.ContainsFunc(w.cfg.Snapshot().Handlers, func(h *inbox.Handler) bool { return h.Incidents })
+	hasSubscriber := slices.ContainsFunc(w.cfg.Snapshot().Handlers, func(h *inbox.Handler) bool { return h.Incidents })
+
 	var changed []Incident
 	for _, i := range incidents {
 		before := i
 		now := w.cfg.Clock()
-		for due := i.due(now); heard && err == nil && due != ""; due = i.due(now) {
-			if due == inbox.NoticeIncidentClosed && latest == nil {
-				break // only an assessment shows what is left
-			}
-			notice := w.notice(ctx, &i, due, now, latest)
-			if err = limited(ctx, func(ctx context.Context) error { return w.cfg.Tell(ctx, notice) }); err == nil {
-				i.notices++
-				i.toldSeverity = i.Severity
-				i.toldKinds = i.kinds
-				i.toldAt = now
-				i.settled = due == inbox.NoticeIncidentClosed
-			}
+		isClosed := !i.ClosedAt.IsZero()
+
+		switch {
+		case hasSubscriber && err == nil:
+			err = w.storeDueNotices(ctx, &i, now, latest)
+		case !hasSubscriber && isClosed:
+			i.settled = true
 		}
-		i.settled = i.settled || (!heard && !i.ClosedAt.IsZero())
+
 		if i != before {
-			i.Summary = ""
+			i.Summary = "" // Save then keeps the stored summary
 			changed = append(changed, i)
 		}
 	}
+
 	if len(changed) > 0 {
-		err = errors.Join(err, limited(ctx, func(ctx context.Context) error { return w.cfg.Store.Save(ctx, changed) }))
+		errSave := limited(ctx, func(ctx context.Context) error { return w.cfg.Store.Save(ctx, changed) })
+		err = errors.Join(err, errSave)
 	}
 	return err
 }
 
-// due returns the type of the next notice that the incident owes, or "".
+// storeDueNotices stores one incident's due notices in order, and records each in i. Two are due if the incident has
+// closed before its opening was announced. latest may be nil.
+func (w *Watcher) storeDueNotices(ctx context.Context, i *Incident, now time.Time, latest *Assessed) error {
+	for due := i.due(now); due != ""; due = i.due(now) {
+		isClosing := due == inbox.NoticeIncidentClosed
+		if isClosing && latest == nil {
+			return nil // only an assessment shows what is left
+		}
+
+		notice := w.notice(ctx, i, due, now, latest)
+		if err := limited(ctx, func(ctx context.Context) error { return w.cfg.Tell(ctx, notice) }); err != nil {
+			return err
+		}
+
+		i.notices++
+		i.toldSeverity = i.Severity
+		i.toldKinds = i.kinds
+		i.toldAt = now
+		i.settled = isClosing
+	}
+	return nil
+}
+
+// due returns the type of the incident's next notice that is due, or "".
 func (i *Incident) due(now time.Time) inbox.NoticeType {
-	switch reminder := i.OpenedAt.Add(firstReminder); {
+	hasChanged := i.Severity != i.toldSeverity || i.kinds != i.toldKinds
+	switch {
 	case i.settled:
 		return ""
 	case i.notices == 0:
 		return inbox.NoticeIncidentOpened
 	case !i.ClosedAt.IsZero():
 		return inbox.NoticeIncidentClosed
-	case i.Severity != i.toldSeverity, i.kinds != i.toldKinds, i.toldAt.Before(reminder) && now.After(reminder),
-		now.Sub(i.toldAt) >= laterReminders:
+	case hasChanged, i.reminderIsDue(now):
 		return inbox.NoticeIncidentUpdated
 	}
 	return ""
+}
+
+func (i *Incident) reminderIsDue(now time.Time) bool {
+	first := i.OpenedAt.Add(firstReminder)
+	firstIsDue := i.toldAt.Before(first) && now.After(first)
+	return firstIsDue || now.Sub(i.toldAt) >= laterReminders
 }
 
 func (w *Watcher) notice(
@@ -84,6 +113,7 @@ func (w *Watcher) notice(
 	} else {
 		n.Handler = i.Name
 	}
+
 	switch {
 	case t == inbox.NoticeIncidentOpened:
 	case t == inbox.NoticeIncidentClosed:
@@ -99,6 +129,7 @@ func (w *Watcher) notice(
 	default:
 		n.Text = "Messages get through again, but something is left. " + i.Summary
 	}
+
 	n.Text += openSteps(i.Subject, latest)
 	return n
 }

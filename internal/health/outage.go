@@ -28,6 +28,7 @@ func (o *outage) follow(ctx context.Context, store IncidentStore, problems []Pro
 			o.until = instant.Latest(o.until, p.Until)
 		}
 	}
+
 	if !o.since.IsZero() {
 		ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 		defer cancel()
@@ -49,6 +50,7 @@ func (o *outage) text() string {
 	if o.since.IsZero() {
 		return ""
 	}
+
 	text := fmt.Sprintf("The database was unavailable from %s to %s. ", formatTime(o.since), formatTime(o.until))
 	switch {
 	case o.waiting > 0: // that measurement is older, so the two overlap

@@ -102,6 +102,7 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 	if len(v.Handlers) == 0 {
 		return nil
 	}
+
 	var (
 		id       int64
 		p        tally.Progress
@@ -110,6 +111,7 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 	all := make(map[int64]tally.Progress)
 	args := pg.WithReach(within, pgx.StrictNamedArgs{})
 	v.Counts.Progress = all
+
 	rows, _ := pool.Query(ctx, readClaims, pg.Planned, args)
 	_, err := pgx.ForEachRow(rows, []any{&id, &p.Retrying, &p.LongestLease}, func() error {
 		all[id] = p
@@ -123,6 +125,7 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 	if err != nil || suspects == nil {
 		return err
 	}
+
 	rows, _ = pool.Query(ctx, readTimeouts, pg.Planned, pgx.StrictNamedArgs{"handlers": suspects})
 	if _, err = pgx.ForEachRow(rows, []any{&id}, func() error {
 		p := all[id]
@@ -132,12 +135,14 @@ func measureProgress(ctx context.Context, pool pg.Pool, within *inbox.Reach, v *
 	}); err != nil {
 		return err
 	}
+
 	v.Counts.Types = make(map[int64]tally.Types, len(suspects))
 	for _, handler := range suspects[:min(len(suspects), typedHandlers)] {
 		if v.Counts.Types[handler], err = measureTypes(ctx, pool, handler, args["sources"].([]int64), v.At); err != nil {
 			return err
 		}
 	}
+
 	return measureShares(ctx, pool, args["sources"].([]int64), suspects, v)
 }
 
@@ -150,6 +155,7 @@ func measureShares(ctx context.Context, pool pg.Pool, sources, handlers []int64,
 	if err != nil {
 		return err
 	}
+
 	var (
 		id        int64
 		read      tally.Progress
@@ -182,6 +188,7 @@ func measureShares(ctx context.Context, pool pg.Pool, sources, handlers []int64,
 	if err != nil || behind == nil {
 		return err
 	}
+
 	rows, _ = pool.Query(ctx, readLatestAttempts, pg.Planned, pgx.StrictNamedArgs{
 		"sources": sources, "handlers": behind, "sample": shareSample, "each": latestAttempts, "since": since, "now": v.At,
 	})

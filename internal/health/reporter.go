@@ -66,8 +66,10 @@ func (r *Reporter) Note(task string, started time.Time, err error) {
 	if errors.Is(err, context.Canceled) || errors.Is(err, periodic.ErrSkipped) {
 		return
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	f, known := r.failures[task]
 	switch now := r.Clock(); {
 	case err != nil:
@@ -81,6 +83,7 @@ func (r *Reporter) Note(task string, started time.Time, err error) {
 	default:
 		return
 	}
+
 	if r.failures == nil {
 		r.failures = make(map[string]tally.Failure)
 	}
@@ -101,6 +104,7 @@ func (r *Reporter) Run(ctx context.Context) {
 		paused = time.Now()
 		return reportEvery, err
 	}})
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
 	if r.Report(ctx) == nil {
@@ -113,6 +117,7 @@ func (r *Reporter) Report(ctx context.Context) error {
 	// A report that is canceled may still be committed, and would then be counted twice.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
+
 	self := r.describe()
 	started := time.Now()
 	var instances []tally.Instance
@@ -124,6 +129,7 @@ func (r *Reporter) Report(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.reported.IsZero() {
@@ -159,8 +165,10 @@ func (r *Reporter) describe() tally.Instance {
 	faults := r.Faults()
 	ready := r.Ready()
 	now := r.Clock()
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if r.self.Name == "" {
 		r.self = tally.Instance{Name: r.Name, Roles: r.Roles, StartedAt: now}
 	}
@@ -168,6 +176,7 @@ func (r *Reporter) describe() tally.Instance {
 		!(slices.Equal(known.Sources, faults.Sources) && slices.Equal(known.Handlers, faults.Handlers)) {
 		r.faultsSince = now
 	}
+
 	maps.DeleteFunc(r.failures, func(_ string, f tally.Failure) bool { return now.Sub(f.Until) > patience })
 	r.self.At = now
 	r.self.Ready = ready
@@ -176,10 +185,12 @@ func (r *Reporter) describe() tally.Instance {
 	if r.slots != nil {
 		r.self.Slots, r.self.Rises = r.slots()
 	}
+
 	for name, t := range r.self.Tasks {
 		t.Error = inbox.ErrorText(t.Error)
 		r.self.Tasks[name] = t
 	}
+
 	r.self.Failures = slices.SortedFunc(maps.Values(r.failures), func(a, b tally.Failure) int {
 		return strings.Compare(a.Task, b.Task)
 	})
@@ -190,10 +201,12 @@ func (r *Reporter) describe() tally.Instance {
 func (r *Reporter) Problems(s *inbox.Snapshot) []Problem {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	all := []tally.Instance{r.self}
 	if time.Since(r.reported) >= liveFor-reportEvery {
 		return Installation(all, r.self.At)
 	}
+
 	all = append(all, slices.DeleteFunc(slices.Clone(r.instances), r.isSelf)...)
 	return append(MissingRoles(all, s.Sources, s.Handlers, r.self.At), Installation(all, r.self.At)...)
 }
@@ -206,9 +219,11 @@ var databaseTasks = []string{TaskDatabase, TaskReport, TaskIncidents}
 func (r *Reporter) DatabaseFailure() (longest tally.Failure, failing bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	for _, task := range databaseTasks {
 		f, known := r.failures[task]
-		lasts := known && !f.Over && r.Clock().Sub(f.Until) < 2*watchEvery && f.Until.Sub(f.Since) >= reportLag
+		isOngoing := known && !f.Over && r.Clock().Sub(f.Until) < 2*watchEvery
+		lasts := isOngoing && f.Until.Sub(f.Since) >= reportLag
 		if lasts && (!failing || f.Since.Before(longest.Since)) {
 			longest, failing = f, true
 		}
@@ -252,6 +267,7 @@ func (r *Reporter) AbleElsewhere(s inbox.Subject) bool {
 		unable = func(f *tally.Faults) bool { return has(f.Handlers, s.HandlerID) }
 		role = "processor"
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return unable(&r.self.Faults) && slices.ContainsFunc(r.others(), func(in tally.Instance) bool {
@@ -272,6 +288,7 @@ func FaultsOf(version int64, sources []*inbox.Source, handlers []*inbox.Handler)
 			faults.SameCause = causes[cause]
 		}
 	}
+
 	for _, s := range sources {
 		if s.Enabled && isStored(s.SecretFault) {
 			faults.Sources = append(faults.Sources, s.ID)
@@ -284,6 +301,7 @@ func FaultsOf(version int64, sources []*inbox.Source, handlers []*inbox.Handler)
 			count(h.SecretFault)
 		}
 	}
+
 	slices.Sort(faults.Sources)
 	slices.Sort(faults.Handlers)
 	return faults

@@ -41,6 +41,7 @@ func Source(s *inbox.Source, m *SourceFacts, now time.Time, before inbox.HealthR
 	if v.recent(m.LastAccepted, activeFor) {
 		v.raise(inbox.HealthHealthy)
 	}
+
 	switch {
 	case !s.Enabled:
 		v.disabled(&m.SourceStats)
@@ -51,6 +52,7 @@ func Source(s *inbox.Source, m *SourceFacts, now time.Time, before inbox.HealthR
 	default:
 		v.backlog(s, m)
 	}
+
 	different := &m.Answers.Different
 	if m.Leftovers+different.Total > m.Explained || m.Blind || m.Silent() {
 		v.warn(tally.Trouble{Affected: m.Leftovers + different.Total})
@@ -60,6 +62,7 @@ func Source(s *inbox.Source, m *SourceFacts, now time.Time, before inbox.HealthR
 	if isMany(different) { // the state stays degraded, because the other bodies may be intended
 		v.trouble(tally.Trouble{Severity: tally.Critical, Since: different.ManySince, Affected: different.Total})
 	}
+
 	if m.Uncounted {
 		v.raise(inbox.HealthUnknown)
 		v.warn(tally.Trouble{Shared: true})
@@ -77,6 +80,7 @@ func (v *Verdict) backlog(s *inbox.Source, m *SourceFacts) {
 		v.raise(inbox.HealthUnknown)
 		v.trouble(trouble)
 	}
+
 	switch {
 	case b.Problem != "":
 		v.fail(Away, trouble)
@@ -87,7 +91,9 @@ func (v *Verdict) backlog(s *inbox.Source, m *SourceFacts) {
 	case b.Waiting.N == 0:
 		return
 	}
+
 	v.raise(inbox.HealthHealthy)
+
 	// If the oldest message is known, only it shows progress: one partition can be stuck while the others are read.
 	v.Wait = v.before.Wait
 	switch {
@@ -96,17 +102,20 @@ func (v *Verdict) backlog(s *inbox.Source, m *SourceFacts) {
 	case b.Oldest.IsZero(), b.Waiting.AtLeast:
 		v.Wait.Since = instant.Latest(v.Wait.Since, m.LastAccepted, s.UpdatedAt)
 	}
+
 	perMinute := m.Accepted / int64(inbox.TrafficWindow/time.Minute)
 	v.Waited = v.now.Sub(v.Wait.Since)
 	trouble.Shared = true
+
+	isLarge := b.Oldest.IsZero() && b.Waiting.N > max(largeBacklog, perMinute)
+	isOld := !b.Oldest.IsZero() && b.CountedAt.Sub(b.Oldest) > patience
 	switch {
 	case !m.Led:
 		unknown(Unwatched)
 	case v.Waited > patience:
 		trouble.Since = v.Wait.Since
 		v.fail(Stalled, trouble)
-	case b.Oldest.IsZero() && b.Waiting.N > max(largeBacklog, perMinute),
-		!b.Oldest.IsZero() && b.CountedAt.Sub(b.Oldest) > patience:
+	case isLarge, isOld:
 		v.Cause = Behind
 		v.warn(trouble)
 	}

@@ -34,6 +34,7 @@ func SpoolStuck(s *tally.Spool, now time.Time) error {
 	default:
 		why = "the database takes them more slowly than they arrive"
 	}
+
 	return fmt.Errorf("%s has %s, the oldest from %s; %s",
 		s.Location, counted(s.Requests, "request"), formatTime(s.OldestAt), why)
 }

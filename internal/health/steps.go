@@ -24,6 +24,7 @@ func openSteps(subject inbox.Subject, latest *Assessed) string {
 	if latest == nil || subject == installation {
 		return nextSteps([]string{doctorCommand})
 	}
+
 	commands := latest.repairOf(subject).Commands
 	for _, discarded := range latest.discardsOf(subject.HandlerID) {
 		commands = discarded.Commands

@@ -27,6 +27,7 @@ func (w *Watcher) Sum(problems []Problem, shared []NamedTrouble) tally.Trouble {
 	if len(parts) == 0 {
 		return tally.Trouble{}
 	}
+
 	shown, kinds := firstParts(parts)
 	if causes := databaseCauses(problems, shared); causes != nil {
 		shown = causes
@@ -34,6 +35,7 @@ func (w *Watcher) Sum(problems []Problem, shared []NamedTrouble) tally.Trouble {
 	if more := len(parts) - len(shown); more > 0 {
 		shown = append(shown, count(int64(more), "more problem is", "more problems are")+" part of this incident.")
 	}
+
 	all := tally.Trouble{
 		Severity: highestSeverity(parts),
 		Affected: max(w.outage.stored, w.outage.waiting),
@@ -85,6 +87,7 @@ func databaseCauses(problems []Problem, shared []NamedTrouble) (summaries []stri
 	default:
 		return nil
 	}
+
 	for _, p := range problems {
 		if !p.NeedsDatabase {
 			summaries = append(summaries, p.Summary)
@@ -105,6 +108,7 @@ func lossText(shared []NamedTrouble) string {
 			sources = append(sources, s.Name)
 		}
 	}
+
 	if len(sources) > shownParts {
 		sources = append(sources[:shownParts], "other sources")
 	}

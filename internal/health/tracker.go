@@ -54,10 +54,12 @@ func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next 
 		*tr = Tracker{}
 	}
 	tr.followedAt = now
+
 	tr.observe(open, t, now)
 	newKinds := tr.observeKinds(open, t, now)
 	_, sudden := tr.kinds[t.Sudden]
 	kindsDue := sudden || tr.newKindHasLasted(t)
+
 	switch {
 	case open == nil:
 		if !tr.justifiesAlert(t, now) {
@@ -77,6 +79,7 @@ func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next 
 	default:
 		return Incident{}, false
 	}
+
 	tr.refreshedAt = now
 	sendsNotice := kindsDue || next.Severity != t.Severity
 	if sendsNotice {
@@ -85,6 +88,7 @@ func (tr *Tracker) Follow(open *Incident, t tally.Trouble, now time.Time) (next 
 			tr.downAt = now
 		}
 	}
+
 	next.Severity = t.Severity
 	next.Kind = t.Kind
 	next.Summary = t.Summary
@@ -99,6 +103,7 @@ func (tr *Tracker) observe(open *Incident, t tally.Trouble, now time.Time) {
 		tr.warning.until = now
 		tr.critical.until = now
 	}
+
 	tr.warning.see(t, t.Severity != "", now)
 	tr.critical.see(t, t.Severity == tally.Critical, now)
 }
@@ -112,6 +117,7 @@ func (tr *Tracker) observeKinds(open *Incident, t tally.Trouble, now time.Time) 
 	if tr.isNewOutage(t, now) {
 		known = slices.DeleteFunc(known, func(kind string) bool { return kind == string(NoneGetsThrough) })
 	}
+
 	before := tr.kinds
 	tr.kinds = make(map[string]time.Time)
 	for kind := range strings.FieldsSeq(t.Kinds) {

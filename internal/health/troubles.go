@@ -29,6 +29,7 @@ func (w *Watcher) troubles(
 		troubles[installation] = NamedTrouble{Trouble: w.Sum(problems, nil)}
 		return troubles
 	}
+
 	for subject, i := range open {
 		troubles[subject] = NamedTrouble{Name: i.Name}
 	}
@@ -37,6 +38,7 @@ func (w *Watcher) troubles(
 			troubles[inbox.Subject{HandlerID: d.HandlerID}] = NamedTrouble{discarded(d), d.Handler}
 		}
 	}
+
 	explained := explainsSharedTrouble(problems, latest.All)
 	recovering := open[installation] != nil && len(problems) == 0
 	var shared []NamedTrouble
@@ -51,6 +53,7 @@ func (w *Watcher) troubles(
 		case toNobody:
 		}
 	}
+
 	troubles[installation] = NamedTrouble{Trouble: w.Sum(problems, shared)}
 	return troubles
 }

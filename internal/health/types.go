@@ -39,6 +39,7 @@ func measureTypes(
 	)
 	firstFailed := make(map[int64]time.Time)
 	statuses := make(map[int64]int)
+
 	rows, _ := conn.Query(ctx, readFailed, pg.Planned, pgx.StrictNamedArgs{"handler": handler, "sources": sources})
 	if _, err := pgx.ForEachRow(rows, []any{&id, &source, &receivedAt, &failedAt, &status}, func() error {
 		messages.Add(id, receivedAt)
@@ -49,11 +50,13 @@ func measureTypes(
 	}); err != nil || len(firstFailed) == 0 {
 		return tally.Types{}, err
 	}
+
 	types, err := browse.MessageTypes(ctx, conn, messages)
 	if err != nil {
 		return tally.Types{}, err
 	}
 	accepted, err := browse.LatestAccepted(ctx, conn, handler, sources, now.Add(-24*time.Hour))
+
 	failures := make(map[string]int)
 	usual := len(accepted) > 0
 	inDoubt := make(map[string]bool)
@@ -75,6 +78,7 @@ func measureTypes(
 			throttled++
 		}
 	}
+
 	mostFirst := func(a, b string) int { return cmp.Or(cmp.Compare(failures[b], failures[a]), cmp.Compare(a, b)) }
 	failing := slices.SortedFunc(maps.Keys(failures), mostFirst)
 	unwanted := slices.DeleteFunc(slices.Clone(failing), func(t string) bool { return inDoubt[t] || !outlasted[t] })

@@ -64,7 +64,7 @@ type Verdict struct {
 	Trouble tally.Trouble
 
 	Wait     inbox.Wait    // to be stored for the next verdict
-	Waited   time.Duration // how long work has been owed without progress
+	Waited   time.Duration // how long due deliveries or queued messages have made no progress
 	Refused  Refused       // for NotTaken and Unconfirmed
 	Unstored Refused       // the requests that the database has just failed to store, whatever the cause is
 	Unsigned tally.Tally   // the requests of that kind, if the source has accepted others around that time
@@ -113,6 +113,7 @@ func worse(a, b tally.Trouble) tally.Trouble {
 	case moreSevere(a.Severity, b.Severity):
 		return a
 	}
+
 	addsEvidence := a.Unproven && !b.Unproven
 	addsOwnCause := a.Shared && !b.Shared
 	if addsEvidence || addsOwnCause {

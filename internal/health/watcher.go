@@ -17,7 +17,7 @@ import (
 
 // IncidentStore is the database interface of a Watcher.
 type IncidentStore interface {
-	// Unsettled returns the incidents that are open or still owe a notice, oldest first.
+	// Unsettled returns the incidents that are open or have a notice that is due, oldest first.
 	Unsettled(ctx context.Context) ([]Incident, error)
 	// Save opens the incidents that have no id, and updates the others. An empty Summary leaves the stored one.
 	Save(ctx context.Context, incidents []Incident) error
@@ -113,9 +113,11 @@ func (w *Watcher) watch(ctx context.Context) error {
 		}
 	case <-time.After(watchEvery):
 	}
+
 	started := time.Now()
 	critical, err := w.Turn(ctx, latest)
 	w.cfg.Note(TaskIncidents, started, err)
+
 	if err != nil || critical {
 		w.workedAt.Store(nil)
 	} else if latest != nil {
@@ -131,27 +133,32 @@ func (w *Watcher) Turn(ctx context.Context, latest *Assessed) (critical bool, er
 	if err != nil {
 		return false, err
 	}
+
 	open := make(map[inbox.Subject]*Incident)
 	for i := range unsettled {
 		if unsettled[i].ClosedAt.IsZero() {
 			open[unsettled[i].Subject] = &unsettled[i]
 		}
 	}
+
 	problems := w.cfg.Problems()
 	if open[installation] == nil {
 		w.outage = outage{}
 	}
 	w.outage.follow(ctx, w.cfg.Store, problems)
+
 	troubles := w.troubles(problems, latest, open)
 	if t := troubles[installation]; w.alarmCovers(t.Trouble, open[installation]) {
 		t.Severity = tally.Warning
 		troubles[installation] = t
 	}
+
 	for subject := range w.trackers {
 		if _, ok := troubles[subject]; !ok && open[subject] == nil && latest != nil {
 			delete(w.trackers, subject)
 		}
 	}
+
 	var changed []Incident
 	for _, subject := range slices.SortedFunc(maps.Keys(troubles), compareSubjects) {
 		if w.trackers[subject] == nil {
@@ -164,6 +171,7 @@ func (w *Watcher) Turn(ctx context.Context, latest *Assessed) (critical bool, er
 			changed = append(changed, next)
 		}
 	}
+
 	if len(changed) > 0 {
 		if err := limited(ctx, func(ctx context.Context) error { return w.cfg.Store.Save(ctx, changed) }); err != nil {
 			return false, err
@@ -172,6 +180,7 @@ func (w *Watcher) Turn(ctx context.Context, latest *Assessed) (critical bool, er
 			return false, err
 		}
 	}
+
 	critical = slices.ContainsFunc(unsettled, func(i Incident) bool {
 		return i.Subject == installation && i.ClosedAt.IsZero() && i.Severity == tally.Critical
 	})
@@ -183,8 +192,12 @@ func (w *Watcher) Turn(ctx context.Context, latest *Assessed) (critical bool, er
 // alarmCovers reports whether critical trouble is an outage of the database for which everybody who gets incidents
 // has already had the alarm. Its incident then only sums up, and mustn't page again. open may be nil.
 func (w *Watcher) alarmCovers(t tally.Trouble, open *Incident) bool {
+	if w.cfg.Told == nil {
+		return false
+	}
+
 	alreadyCritical := open != nil && open.Severity == tally.Critical
-	return w.cfg.Told != nil && !alreadyCritical && w.outage.explains(t) && w.cfg.Told(w.outage.since)
+	return !alreadyCritical && w.outage.explains(t) && w.cfg.Told(w.outage.since)
 }
 
 // tidy removes old counts. It is no task of its own, because it would compete with a turn for their one connection.
