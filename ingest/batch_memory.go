@@ -59,7 +59,7 @@ func (s *Server) verify(a *arrival) ([]providers.Item, error) {
 	a.request.Reserve = room.tryReserve
 	defer func() {
 		a.request.Reserve = nil
-		a.reserved = a.reserved + room.reserved
+		a.reserved += room.reserved
 	}()
 
 	items, err := a.in.verifier.Verify(a.request)

@@ -156,7 +156,7 @@ func (c *committer) withdraw(s *submission) bool {
 	}
 
 	c.waiting = slices.Delete(c.waiting, at, at+1)
-	c.rows = c.rows - len(s.messages)
+	c.rows -= len(s.messages)
 	return true
 }
 

@@ -111,8 +111,8 @@ func (q *quarantine) writeNow(in *ingress, kept inbox.Quarantined, size int64, l
 	default:
 		q.waiting = append(q.waiting, kept)
 		q.waiters = append(q.waiters, written)
-		q.weight = q.weight + size
-		q.bytes = q.bytes + size
+		q.weight += size
+		q.bytes += size
 	}
 	q.mu.Unlock()
 

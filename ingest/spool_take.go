@@ -142,8 +142,8 @@ func (s *Server) nextSpooled(all []taken) []taken {
 	bytes := 0
 	uncertain := make(map[lane]bool)
 	for n, t := range all {
-		rows = rows + len(t.messages)
-		bytes = bytes + t.bytes
+		rows += len(t.messages)
+		bytes += t.bytes
 		follows := slices.ContainsFunc(t.messages, func(m inbox.Message) bool {
 			return uncertain[lane{m.SourceID, m.OrderingKey}]
 		})

@@ -142,7 +142,7 @@ func (q *queue) Hasten(_ context.Context, handler int64, _ inbox.Place, _ []int,
 	for i := range q.waiting {
 		if c := &q.waiting[i]; c.Handler == handler && c.NextRetryTime.After(time.Now()) && most > 0 {
 			c.NextRetryTime = time.Now()
-			most = most - 1
+			most--
 		}
 	}
 	return inbox.Place{}, nil

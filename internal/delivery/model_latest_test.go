@@ -141,7 +141,7 @@ func (m *model) settleClaims(ended []*modelClaim) {
 	for _, d := range repeat {
 		if d.status.Finished() {
 			m.seen["repeat newest"]++
-			d.replayNo = d.replayNo + 1
+			d.replayNo++
 			d.requested = false
 			m.enqueue(d)
 			m.stepBackUntried(d)

@@ -362,7 +362,7 @@ func (m *model) replay(message *modelMessage, named *modelHandler) bool {
 		} else {
 			m.seen["replay"]++
 		}
-		d.replayNo = d.replayNo + 1
+		d.replayNo++
 		d.requested = true
 		m.enqueue(d)
 		m.stepBackUntried(d)

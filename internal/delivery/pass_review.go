@@ -129,7 +129,7 @@ func (r *Reviewer) reviewDue(ctx context.Context, handler int64, progress *Progr
 			c.store(l, lane, p, f.now)
 		}
 
-		progress.Moved = progress.Moved + len(c.moves)
+		progress.Moved += len(c.moves)
 		progress.More = progress.More || len(f.lanes) == reviewPage
 		return c.write(ctx, tx)
 	})

@@ -90,7 +90,7 @@ func TestAnswers(t *testing.T) {
 			switch step {
 			case '+':
 				counters[at].Take(f.SourceID)
-				stats.Accepted = stats.Accepted + 1
+				stats.Accepted++
 				stats.LastAccepted = now
 				stats.RefusedInARow, stats.Refusal, accepted = 0, nil, append(accepted, now)
 			case '|':
