@@ -161,13 +161,7 @@ func (s *server) outOfOrder(ctx context.Context, in *NewJob, f inbox.Filter) (in
 	}
 	keys := orderbreak.OwnKeysOf(s.cfg.Catalog, sources)
 	messages, err := orderbreak.ToResend(ctx, s.pool(), keys, f.Within, f.HandlerID)
-	if len(messages) == 0 {
-		messages = []int64{0} // no message has this number, whereas an empty list would select all
-	}
-	// The handler has accepted each of them once, but an operator may have discarded a later replay. orderbreak
-	// recognizes its repairs by this further status.
-	f.Status, f.Also, f.Messages = inbox.Done, []inbox.Status{inbox.Discarded}, messages
-	return f, err
+	return orderbreak.RepairFilter(f, messages), err
 }
 
 // setTargets makes a job act on the messages that a list would show, at the handlers that the request names.

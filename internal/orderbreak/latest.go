@@ -17,9 +17,6 @@ const (
     job_delivery AS d CROSS JOIN LATERAL (SELECT * FROM job WHERE id = d.job_id LIMIT 1) AS j
     WHERE (d.id, d.handler_id) = (s.id, s.handler_id) AND j.action = 'replay'`
 
-	// isRepair is true of a job j for out_of_order. No other job without targets has this further status.
-	isRepair = `j.filter @> '{"Also": ["DISCARDED"]}' AND j.filter -> 'Targets' IS NULL`
-
 	// laterOfKey has the messages n that came after the message m with its key.
 	//
 	// The slack is added to n.received_at, so that no index matches that condition. Otherwise PostgreSQL may read the
