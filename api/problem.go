@@ -87,12 +87,16 @@ func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
 }
 
 // writeError converts an error into a response; no other function does. It logs server errors and omits their details
-// from the response, except for the cause of a database error.
+// from the response, except for the cause of a database error. It adds nothing to a response that has begun.
 func writeError(w http.ResponseWriter, r *http.Request, log zerolog.Logger, err error) {
 	e := toAPIError(err)
 	if r.Context().Err() == nil && (e.kind == ProblemInternal || e.kind == ProblemUnavailable) {
 		log.Error().Err(err).Str("method", r.Method).Str("path", r.URL.Path).Msg("request failed")
 	}
+	if hasBegun(w) {
+		return
+	}
+
 	if e.kind == ProblemUnavailable || e.kind == ProblemTooManyStreams {
 		w.Header().Set("Retry-After", "1")
 	}

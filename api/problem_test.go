@@ -4,6 +4,8 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -43,5 +45,34 @@ func TestBrokenDatabaseConnection(t *testing.T) {
 	guarded.ServeHTTP(answer, request)
 	if answer.Code != http.StatusServiceUnavailable {
 		t.Errorf("answered %d %s, want 503", answer.Code, answer.Body)
+	}
+}
+
+// unwritableResponse is a response whose body can't be written.
+type unwritableResponse struct {
+	header   http.Header
+	statuses []int
+	writes   int
+}
+
+func (c *unwritableResponse) Header() http.Header    { return c.header }
+func (c *unwritableResponse) WriteHeader(status int) { c.statuses = append(c.statuses, status) }
+
+func (c *unwritableResponse) Write([]byte) (int, error) {
+	c.writes++
+	return 0, os.ErrDeadlineExceeded
+}
+
+func TestAFailedWriteGetsNoSecondResponse(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/api/v1/sources", nil)
+	request.Header.Set("Authorization", "Bearer "+g.token)
+	client := &unwritableResponse{header: make(http.Header)}
+
+	g.handler.ServeHTTP(client, request)
+
+	if !slices.Equal(client.statuses, []int{http.StatusOK}) || client.writes != 1 {
+		t.Errorf("the statuses are %v, with %d writes of a body; want only 200, with one", client.statuses, client.writes)
 	}
 }
