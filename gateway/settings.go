@@ -179,7 +179,7 @@ type Settings struct {
 	Flushers        int           `group:"Requests" default:"2" help:"Maximum number of concurrent transactions that store incoming messages. While one is running, the next starts only when at least as many messages are waiting."`
 	BatchRows       int           `group:"Requests" default:"256" help:"Maximum number of incoming messages stored in one transaction."`
 	BodyLimit       int64         `group:"Requests" default:"1048576" placeholder:"BYTES" help:"Maximum size of a request body. Larger bodies get a 413. A source's own limit, or a larger size that its provider is known to send, takes precedence."`
-	IntakeBytes     int64         `group:"Requests" default:"67108864" placeholder:"BYTES" help:"Maximum total size of all requests that have not been answered yet. At the limit, stalled uploads are dropped, and a new request waits up to 2s before it gets a 503."`
+	IntakeBytes     int64         `group:"Requests" default:"67108864" placeholder:"BYTES" help:"Maximum total size of all requests that have not been answered yet. At the limit, stalled uploads are dropped, and a new request waits up to 2s before it gets a 503. An authentic batch whose messages need more than this size gets a 413, and is quarantined."`
 	IntakeCount     int           `group:"Requests" default:"4096" help:"Maximum number of requests waiting to be stored. Further requests go to the spool, or get a 503."`
 	CommitTimeout   time.Duration `group:"Requests" default:"5s" help:"How long a request waits for its database commit before it gets a 503. A source's --answer-deadline can shorten this, and so does --spool."`
 
