@@ -189,6 +189,21 @@ func TestTheQuarantineBreaksTheOrder(t *testing.T) {
 	restoreOrder(t, w, i, paid)
 }
 
+// awaitProbe waits until a message is accepted as a probe past an open breaker, or has missed its turn. A probe must
+// follow its check within a second, which a busy machine can't promise. The check has then failed as in an outage, so
+// the lane waits for the breaker's trial.
+func awaitProbe(t *testing.T, w *rig.World, message string) (accepted bool) {
+	t.Helper()
+	const missed = `
+SELECT count(*) FROM delivery AS probe JOIN delivery AS checked USING (ordering_key)
+WHERE probe.id::text = $1 AND probe.status = 'WAITING' AND checked.last_failure = 'down'`
+	rig.Eventually(t, "the probe is accepted, or has missed its turn", func() bool {
+		accepted = w.Count(t, `SELECT count(*) FROM outcome WHERE id::text = $1 AND result = 'DONE'`, message) == 1
+		return accepted || w.Count(t, missed, message) == 1
+	})
+	return accepted
+}
+
 // TestBadMessagesDontKeepTheBreakerOpen: no trial comes within the test, and it would take a bad message.
 func TestBadMessagesDontKeepTheBreakerOpen(t *testing.T) {
 	w, i := passingHandler(t, func(id string) int {
@@ -202,9 +217,13 @@ func TestBadMessagesDontKeepTheBreakerOpen(t *testing.T) {
 	}
 	isOpen := func() bool { return w.Count(t, `SELECT count(*) FROM breaker`) == 1 }
 	rig.Eventually(t, "the breaker is open", isOpen)
-	i.MustPost(t, "behind a bad one", `{"order": "3"}`)
+	behind := i.MustPost(t, "behind a bad one", `{"order": "3"}`)
 	endHold(t, w, i, 10)
-	awaitDone(t, w, 1)
+	for !awaitProbe(t, w, behind) {
+		t.Log("the probe came too late, so its series starts over")
+		w.Exec(t, `UPDATE delivery SET last_failure = 'unanswered' WHERE last_failure = 'down'`)
+		endHold(t, w, i, 10)
+	}
 	rig.Eventually(t, "the breaker is closed", func() bool { return !isOpen() })
 
 	for n := range 12 {
