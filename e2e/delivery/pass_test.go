@@ -219,7 +219,10 @@ func TestBadMessagesDontKeepTheBreakerOpen(t *testing.T) {
 	rig.Eventually(t, "the breaker is open", isOpen)
 	behind := i.MustPost(t, "behind a bad one", `{"order": "3"}`)
 	endHold(t, w, i, 10)
-	for !awaitProbe(t, w, behind) {
+	for series := 1; !awaitProbe(t, w, behind); series++ {
+		if series == 10 {
+			t.Fatalf("the probe came too late in all of %d series", series)
+		}
 		t.Log("the probe came too late, so its series starts over")
 		w.Exec(t, `UPDATE delivery SET last_failure = 'unanswered' WHERE last_failure = 'down'`)
 		endHold(t, w, i, 10)
