@@ -4,6 +4,8 @@ import "net/http"
 
 // trackedResponse notes when a response has begun. The generated code reports a failed write of a body as it reports
 // any other error, although the status has been sent by then.
+//
+// It is no http.Flusher, so a stream must flush through http.ResponseController.
 type trackedResponse struct {
 	http.ResponseWriter
 	begun bool

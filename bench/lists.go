@@ -313,7 +313,7 @@ func (cmd *listsCommand) measureAll(
 			return nil, err
 		}
 		for _, run := range more {
-			run.name = run.name + " (scoped token)"
+			run.name += " (scoped token)"
 			run.path = "" // explain would use the unscoped token, and get another plan
 			runs = append(runs, run)
 		}

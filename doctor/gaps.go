@@ -121,7 +121,7 @@ func checkGaps(label, source string, store bool) inbox.FindingAction {
 	}
 	if store {
 		a.Body["store"] = true
-		a.Command = a.Command + " --store"
+		a.Command += " --store"
 	}
 	return a
 }

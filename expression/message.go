@@ -113,7 +113,7 @@ func (m *message) readHeaders() any {
 		if inbox.IsSecretHeader(name) || strings.EqualFold(name, signature) {
 			continue
 		}
-		size = size + len(name) + len(value)
+		size += len(name) + len(value)
 		name = strings.ToLower(name)
 		if _, again := values[name]; again {
 			repeated[name] = append(repeated[name], value)

@@ -30,7 +30,7 @@ const maxCheckedAnswer = 1 << 20
 // maxJudgedAtOnce bytes have been judged, and then after pauses: one judgePause, and one more for each bytesPerPause.
 const (
 	maxJudgedAtOnce = 4 << 10
-	leastJudged     = 128 // what a shorter part counts as
+	minJudged       = 128 // what a shorter part counts as
 	judgePause      = 250 * time.Millisecond
 	bytesPerPause   = 64 << 10
 )
@@ -109,7 +109,7 @@ func readAnswer(body io.Reader, shortenTimeout func(), judge partJudge) ([]byte,
 			_, _ = io.CopyBuffer(&raw, body, part)
 			return raw.arrived(), nil
 		}
-		judged += max(size, leastJudged)
+		judged += max(size, minJudged)
 	}
 
 	var (

@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/internal/optional"
 )
 
-// leastRefused is the lowest number of refused requests whose share sets inboxd_source_refusing.
-const leastRefused = 10
+// minRefused is the lowest number of refused requests whose share sets inboxd_source_refusing.
+const minRefused = 10
 
 // count updates the metrics for backlogs and refused requests, and sends notices about silent or refusing sources.
 func (l *Leader) count(ctx context.Context) error {
@@ -68,7 +68,7 @@ func (l *Leader) countSources(sources []inbox.SourceStats) {
 	for i := range sources {
 		s := &sources[i]
 		ratio := s.RefusedRatio()
-		many := ratio >= l.cfg.RefusedRatio && s.Refused >= leastRefused // including forged requests
+		many := ratio >= l.cfg.RefusedRatio && s.Refused >= minRefused // including forged requests
 		l.metrics.refusedRatio.WithLabelValues(s.Source).Set(ratio)
 		l.metrics.refusing.WithLabelValues(s.Source).Set(meter.OneIf(many || l.isRefusing(s)))
 		l.metrics.quiet.WithLabelValues(s.Source).Set(s.Quiet.Seconds())

@@ -164,9 +164,8 @@ func (d *Draft) putSource(ctx context.Context, s, before *inbox.Source) error {
 		s.Queue, s.SecretQueue = d.openURL(queueURLs, s.Name, queue, s.Credentials)
 	}
 	s.SecretInfo, _ = storeInfo(s.Secrets, s.SecretInfo, secrets, d.now)
-	keysInForce := accessInForce(s.AccessKeys, d.now)
 	s.SecretFault = d.ResolveSource(s).SecretFault
-	s.AccessKeys = keysInForce
+	s.AccessKeys = accessInForce(s.AccessKeys, d.now)
 	if err := d.checkStorable(ctx, auditSource(s, s)); err != nil {
 		return err
 	}

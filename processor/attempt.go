@@ -263,8 +263,8 @@ func (p *Processor) mustWait(b *batch, handler int64) bool {
 
 // limitAge parks a failed delivery if its message would be older than the handler's MaxAge at the next attempt.
 func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
-	hasAgeLimit := h.MaxAge > 0 && !r.Early && !r.Excused
-	if !hasAgeLimit {
+	ageLimitApplies := h.MaxAge > 0 && !r.Early && !r.Excused
+	if !ageLimitApplies {
 		return
 	}
 

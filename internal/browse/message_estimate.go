@@ -10,7 +10,7 @@ import (
 )
 
 // The limits of the messages that EstimateMessages counts one by one: for all sources together, and the least for each.
-const countedInAll, leastCounted = 10_000, 10
+const countedInAll, minCounted = 10_000, 10
 
 // estimateMessages counts each source's newest messages, so that it doesn't miss a quiet source. It reads them as
 // readRecentTypes does. If a source has more, it takes the older ones from the sample.
@@ -53,7 +53,7 @@ func EstimateMessages(
 	rows, _ := conn.Query(ctx, estimateMessages, pg.Planned, pgx.StrictNamedArgs{
 		"from": sample.From, "to": sample.To, "first": sample.First, "end": sample.End,
 		"ids": sample.IDs, "weight": sample.Weight,
-		"sources": sources, "each": max(countedInAll/len(sources), leastCounted), "step": step,
+		"sources": sources, "each": max(countedInAll/len(sources), minCounted), "step": step,
 	})
 	return pgx.CollectRows(rows, pgx.RowToStructByPos[MessageCount])
 }

@@ -70,7 +70,8 @@ func (db *DB) stepHandler(
 			rest = full
 			break
 		}
-		rest, skipped = end, skipped+size
+		rest = end
+		skipped += size
 		if rest == 0 || len(found) >= min(w.want, MessageStep) || skipped >= maxSkipped {
 			break
 		}

@@ -296,7 +296,8 @@ func progressArgs(job *storedErasure, r inbox.ErasureReport) pgx.StrictNamedArgs
 		at := slices.Index(listed, item.ID)
 		switch {
 		case item.Left == "":
-			erased, discarded = erased+1, discarded+item.Unfinished
+			erased++
+			discarded += item.Unfinished
 			if at >= 0 {
 				left--
 				listed = slices.Delete(listed, at, at+1)

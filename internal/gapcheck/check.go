@@ -168,8 +168,8 @@ func (c *check) finish(ctx context.Context, cause error) error {
 			r.WaitUntil = now.Add(wait)
 		}
 		if counted {
-			r.Failing = isFailing(r, permanent)
-			r.Failures = r.Failures + 1
+			r.Failing = isFailing(r, permanent) // it counts this failure itself
+			r.Failures++
 			r.Error = inbox.ValidText(c.Error)
 		} else if cause == nil {
 			c.succeeded(r, now)

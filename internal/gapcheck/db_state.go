@@ -161,8 +161,8 @@ func (db *DB) gapStates(ctx context.Context, within *inbox.Reach) (map[int64]*in
 		capped := g.Missing.N+g.Refused.N == gapCountLimit
 		g.Missing.AtLeast = capped && g.Missing.N > 0
 		g.Refused.AtLeast = capped && g.Refused.N > 0
-		states[g.SourceID] = &g
 		g.GapRecord = records[g.SourceID]
+		states[g.SourceID] = &g
 	}
 	return states, err
 }

@@ -115,8 +115,8 @@ func (a *Alarm) tell(ctx context.Context) error {
 
 	handlers := slices.DeleteFunc(a.Handlers(a.notice), func(h *inbox.Handler) bool {
 		createdAfterClosing := h.CreatedAt.After(a.notice.At) && a.notice.Type == inbox.NoticeIncidentClosed
-		isExcluded := a.onlyPaged && h.Format != inbox.FormatPagerDuty
-		return a.told[h.ID] || createdAfterClosing || isExcluded
+		isNotPaged := a.onlyPaged && h.Format != inbox.FormatPagerDuty
+		return a.told[h.ID] || createdAfterClosing || isNotPaged
 	})
 
 	reached, err := a.Send.toAll(ctx, handlers, a.number, a.notice)

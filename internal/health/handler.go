@@ -85,9 +85,9 @@ func (v *Verdict) deliveries(h *inbox.Handler, m *HandlerFacts) {
 	v.Wait = inbox.Wait{Since: since, Count: 1}
 	v.Waited = v.now.Sub(since)
 
-	noRecentSuccess := !v.recent(m.DoneAt, failureDelay) || m.hasLongFailureRun()
-	failsEveryMessage := failuresBlameHandler && noRecentSuccess
-	noneGetsThrough := stillFails || failsEveryMessage || breakerIsOpen
+	keepsFailing := !v.recent(m.DoneAt, failureDelay) || m.hasLongFailureRun()
+	isFailingNow := failuresBlameHandler && keepsFailing
+	noneGetsThrough := stillFails || isFailingNow || breakerIsOpen
 
 	switch {
 	case noneGetsThrough:

@@ -1,5 +1,6 @@
 // Package health decides whether sources, handlers and the installation work, and turns trouble that lasts into
-// incidents. docs/design/rules-health.md states its rules. The package doctor explains each verdict with findings.
+// incidents. docs/health.md describes both, and docs/design/rules-health.md has the exact rules for failing.
+// The package doctor explains each verdict with findings.
 //
 // The rules look at results and not at causes: a source is judged by its answers, and a handler by the messages
 // that get through. So a fault that nobody has thought of shows like any other.

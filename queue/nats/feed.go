@@ -242,7 +242,7 @@ func (f *feed) settle() (replies []string, more bool) {
 	replies = make([]string, f.handed)
 	for i, m := range f.ahead[:f.handed] {
 		replies[i] = m.reply
-		f.bytes = f.bytes - m.size
+		f.bytes -= m.size
 		f.settled = message{sequence: m.sequence, written: m.written}
 	}
 	f.ahead = slices.Delete(f.ahead, 0, f.handed)

@@ -137,7 +137,8 @@ func (p *poller) poll(ctx context.Context) error {
 		wait, silence = 0, connectTimeout
 	}
 	if !p.queue.awaitRoom(ctx, wait) {
-		limit, silence = 0, silence-wait
+		limit = 0
+		silence -= wait
 	}
 	if !p.registered {
 		if _, err := p.register(ctx); err != nil {

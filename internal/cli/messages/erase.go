@@ -181,8 +181,8 @@ func writeErasureReport(w io.Writer, r client.ErasureReport, verb string) {
 		}
 		group := m.Source + "\t" + cli.Untrusted(m.MessageType).String()
 		groups[group] = append(groups[group], m.ID)
-		erased = erased + 1
-		discarded = discarded + m.Unfinished
+		erased++
+		discarded += m.Unfinished
 	}
 	if erased > 0 {
 		fmt.Fprintln(w, "SOURCE\tTYPE\tMESSAGES\tNUMBERS")
