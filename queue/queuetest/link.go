@@ -39,6 +39,11 @@ func (l *link) dial(ctx context.Context, network, address string) (net.Conn, err
 	l.mu.Lock()
 	l.conns = append(l.conns, near, far, server)
 	l.mu.Unlock()
+	if l.ended.Load() { // end has run meanwhile, and may have missed these connections
+		l.cut()
+		return nil, net.ErrClosed
+	}
+
 	go l.copy(server, far)
 	go l.copy(far, server)
 	return near, nil
