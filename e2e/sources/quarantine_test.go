@@ -97,13 +97,13 @@ func TestQuarantineAfterAWrongSecret(t *testing.T) {
 	if n := w.Count(t, `SELECT count(*) FROM inbox_message`); n != 3 {
 		t.Errorf("%d messages, want 3", n)
 	}
+	rig.Eventually(t, "everything is recorded", func() bool { return w.Count(t, `SELECT count(*) FROM delivery`) == 0 })
 	story := rig.TimelineOf(t, i, first.Messages[0])
 	for _, want := range []string{"quarantined", "verified", "stored", "acted", "done"} {
 		if story.Of(client.EventKind(want)) != 1 {
 			t.Errorf("the timeline has not one %s:\n%s", want, story)
 		}
 	}
-	rig.Eventually(t, "everything is recorded", func() bool { return w.Count(t, `SELECT count(*) FROM delivery`) == 0 })
 	w.CheckClean(t)
 }
 
