@@ -33,6 +33,7 @@ const (
 	release043 = "4483eecccc8a510ffde09a6ff0624cc9120e810b"
 	release044 = "7a080c206f757f799c8082515007c6617f059cc6"
 	release045 = "ebf4d088ea386d5c89fd498d4d95f80391f5901c"
+	release046 = "6cef2ac4a4884c8f82f2f1d484af3aee33e82799"
 
 	providerSecret = "whsec_Yx3kQ9mVb7Lr2TnW8cZd5HfJ"
 )
@@ -183,7 +184,9 @@ func (s *shops) wantAllInOrder() {
 func TestRollingUpgrade(t *testing.T) {
 	current := build(t, *newVersion)
 	sourcesToPause := map[string][]string{release030: {"shops"}, release040: {"rates", "stripe"}}
-	releases := []string{release030, release040, release041, release042, release043, release044, release045}
+	releases := []string{
+		release030, release040, release041, release042, release043, release044, release045, release046,
+	}
 	for _, release := range long.Or(releases[len(releases)-1:], releases) {
 		program := build(t, release)
 		affected := sourcesToPause[release]
