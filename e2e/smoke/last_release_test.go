@@ -8,53 +8,48 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/released"
 )
 
-// The build of ebf4d088ea38 wrote schema91.sql and the folder setup91 through setup, serve and connect, and was killed
+// The build of 6cef2ac4a488 wrote schema92.sql and the folder setup92 through setup, serve and connect, and was killed
 // during an outage of the database. The handlers are paused. The events of a source share an ordering key, and have
 // these numbers:
 //
 //	source  done  failed  untried  spooled
 //	shops   1, 3  2       4        4 again, 5
 //	stripe  1     2       3        4
-//	pay     1     2       3        4
-//	stock   2     1
+//	events  1             2, 3     4
 //
-// Each event of pay has a further path with a colon or an escaped character. Event 1 of stock is parked as late. There
-// are also two further orders of shops, each with two events, whose older event the app has accepted last:
-//
-//   - order 58, after a retry
-//   - order 59, after the replay of a finished delivery
-const schema91Shops = "/in/shops/6Z3DJQ4ND3FYEPSB5DZ7SUNBR4"
+// A firewall has answered event 2 of stripe with 202 and a challenge. The source events has Shopify's variant
+// events-by-object, and its handler was paused during the spacing after event 1.
+const schema92Shops = "/in/shops/6DZ34FS5QLY3XF3FHW5O2ZZMOD"
 
 // The last release's database, spool and settings open whole, and its unfinished work is finished in order.
-func TestUpgradeSchema91(t *testing.T) {
+func TestUpgradeSchema92(t *testing.T) {
 	t.Parallel()
-	url, _ := released.MigrateDump(t, "../testdata/upgrade/schema91.sql",
+	url, _ := released.MigrateDump(t, "../testdata/upgrade/schema92.sql",
 		// The earlier dumps cover these tables.
 		"accepted_finding", "breaker", "erased_message", "erasure", "gap_check", "gap_event", "gap_state", "gap_type",
-		"handler_pace", "handler_poll", "handler_turn", "hold_alarm", "inbox_biz_key", "job_delivery", "kept_message",
-		"latest_state", "listener", "lookup_indexing", "outbox_state", "quarantine", "queue_state", "sent_body",
-		"session", "signed_backlog", "spooled_ids", "tally", "tenant_pace", "unregistered_path",
+		"handler_pace", "handler_poll", "handler_turn", "hold_alarm", "inbox_biz_key", "incident", "job",
+		"job_delivery", "kept_message", "last_delivered", "latest_state", "listener", "lookup_indexing", "order_break",
+		"outbox_state", "quarantine", "queue_state", "sent_body", "session", "signed_backlog", "spooled_ids", "tally",
+		"tenant_pace", "unregistered_path",
 		// These get rows only from a broker, a message without a handler, retention or a job.
 		"queue_lease", "queue_gap", "unrouted", "partition_expiry", "job_skipped")
 	app, received := released.NewApp(t)
-	w, i, ada := released.ServeSetup(t, "../testdata/upgrade/setup91", url, app)
+	w, i, ada := released.ServeSetup(t, "../testdata/upgrade/setup92", url, app)
 
-	released.RepeatOrderState(t, i, schema91Shops, 2, "north", 57)
-	released.PostOrderState(t, i, schema91Shops, 6, "north", 57)
-	ada.Expect(t, 0, "inboxd handlers get stripe --json", `"max_concurrency": 20`)
-	ada.Expect(t, 0, "inboxd replay --handler shops --out-of-order --dry-run --json", `"deliveries": 2`)
-	ada.Expect(t, 0, "inboxd replay --failed --handler stock --dry-run --json", `"late": {`, `"stock": 1`)
+	released.RepeatOrderState(t, i, schema92Shops, 2, "north", 57)
+	released.PostOrderState(t, i, schema92Shops, 6, "north", 57)
+	ada.Expect(t, 0, "inboxd sources get events --json", `"variant": "events-by-object"`)
+	ada.Expect(t, 0, "inboxd deliveries list --handler stripe --json", `"connection"`, "AWS WAF")
+	if got := w.Count(t, `SELECT count(*) FROM lane WHERE spaced_until IS NOT NULL`); got != 1 {
+		t.Errorf("%d lanes have a spacing, want 1", got)
+	}
 
-	for _, handler := range []string{"shops", "stripe", "pay", "stock"} {
+	for _, handler := range []string{"shops", "stripe", "events"} {
 		ada.Expect(t, 0, "inboxd handlers resume "+handler)
 	}
-	ada.Expect(t, 0, "inboxd replay --failed --handler stock")
 	awaitFinished(t, w)
 
-	want := map[string][]int{
-		"/shops north": {2, 4, 5, 6}, "/stripe": {2, 3, 4}, "/stock": {1},
-		"/pay/order:2": {2}, "/pay/Pedido 3": {3}, "/pay/café:4": {4},
-	}
+	want := map[string][]int{"/shops north": {2, 4, 5, 6}, "/stripe": {2, 3, 4}, "/events": {2, 3, 4}}
 	if got := received(); !maps.EqualFunc(got, want, slices.Equal) {
 		t.Errorf("the app got %v, want %v", got, want)
 	}
