@@ -19,6 +19,7 @@ func TestTheFindingSaysWhatTheRepairDoes(t *testing.T) {
 		"known ids":      {tally.OrderBreaks{Resend: []int64{2}}, "skips known event IDs ignores", "too many"},
 		"many keys":      {tally.OrderBreaks{Resend: []int64{2}, More: true}, "repeat it while", "--ordering-key"},
 		"a long key":     {tally.OrderBreaks{TooLong: 7}, "The key of message 7 has too many", "would repeat"},
+		"a fetched one":  {tally.OrderBreaks{TooLong: 7, TooLongIsFetched: true}, "Check that message's", "--from"},
 		"its command":    {tally.OrderBreaks{TooLong: 7}, "--ordering-key KEY", "app --out-of-order"},
 	} {
 		test.breaks.Count = 1

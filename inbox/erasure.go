@@ -22,7 +22,7 @@ func (h Headers) IsErased() bool { return h.note(noteErased) != "" }
 // Erased returns what an erasure leaves of the headers: a mark, and the notes that contain nothing from the request.
 func (h Headers) Erased() Headers {
 	erased := Headers(nil).Append(noteErased, "true")
-	for _, name := range []string{noteDifferent, noteDerived, noteFetched, noteSecret} {
+	for _, name := range []string{noteDifferent, noteDerived, noteFetched, noteListed, noteSecret} {
 		if value := h.note(name); value != "" {
 			erased = erased.Append(name, value)
 		}

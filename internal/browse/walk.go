@@ -281,7 +281,7 @@ SELECT id, received_at, source_id, message_id, message_type, event_time, coalesc
        coalesce(ordering_key, ''), coalesce(tenant, ''), content_type, octet_length(body),
        coalesce((SELECT name FROM source AS s WHERE s.id = m.source_id), ''),
        CASE WHEN octet_length(headers) > 2000 THEN false
-            ELSE position(E'\nUser-Agent: ` + inbox.TestUserAgent + `\r'::bytea IN E'\n'::bytea || headers) > 0 END,
+            ELSE ` + pg.IsTest + ` END,
        CASE WHEN octet_length(body) = 0 THEN (SELECT erased_at FROM erased_message AS e WHERE e.id = m.id) END`
 
 // walkMessages reads the next messages by id. The time range prunes partitions.

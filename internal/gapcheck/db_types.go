@@ -14,15 +14,8 @@ import (
 	"github.com/inboxd/inboxd/internal/pg"
 )
 
-// Conditions on a row of inbox_message. No header value contains a line break, and no header name begins with a colon.
-const (
-	// IsFetched selects the messages that a gap check has stored.
-	IsFetched = `position(E'\n:fetched: '::bytea IN E'\n'::bytea || headers) > 0`
-	isTest    = `position(E'\nUser-Agent: ` + inbox.TestUserAgent + `\r'::bytea IN E'\n'::bytea || headers) > 0`
-
-	// isWebhook selects the messages that show what the provider sends to the source.
-	isWebhook = `NOT (` + IsFetched + ` OR ` + isTest + `)`
-)
+// isWebhook selects the rows of inbox_message that show what the provider sends to the source.
+const isWebhook = `NOT (` + pg.IsFetched + ` OR ` + pg.IsTest + `)`
 
 // maxSourceTypes limits the types that a check loads.
 const maxSourceTypes = 10_000

@@ -308,6 +308,9 @@ func (w *world) expectFetched(events []int) {
 			want.Body = nil
 			w.t.Fatalf("fetched message %d is %+v, want %+v", n, m, want)
 		}
+		if listed := m.Headers.ListedAt(); !listed.Equal(w.Time(i)) {
+			w.t.Fatalf("fetched message %d was listed at %v, want %v", n, listed, w.Time(i))
+		}
 	}
 }
 

@@ -62,7 +62,7 @@ type suspect struct {
 	ReceivedAt, NotedAt           time.Time
 	IsNew, IsReported, HasExpired bool
 
-	latest []acceptance // sorted by number; see toResend
+	latest []acceptance // see toResend
 	state  state
 	resend []int64 // set if the order is broken; it may begin with unlisted
 }

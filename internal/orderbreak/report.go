@@ -31,6 +31,8 @@ ORDER BY b.broken_at DESC, b.id DESC`
 SELECT ` + suspectColumns + ` FROM order_break WHERE handler_id = @handler AND ` + inSources + `
 ORDER BY broken_at DESC NULLS LAST, examined_at NULLS FIRST, id DESC LIMIT @most`
 
+	readIsFetched = `SELECT EXISTS (SELECT FROM inbox_message WHERE id = @id AND ` + pg.IsFetched + `)`
+
 	maxCounted  = 1000   // of one handler
 	maxExamined = 10_000 // for one repair
 	maxResent   = 500    // the limit of the filter by numbers
@@ -66,7 +68,25 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 		all[handler] = b
 		return nil
 	})
-	return all, err
+	if err != nil {
+		return nil, err
+	}
+	return all, markFetched(ctx, conn, all)
+}
+
+// markFetched sets TooLongIsFetched, which decides what the operator can do about a long key.
+func markFetched(ctx context.Context, conn pg.Conn, all map[int64]tally.OrderBreaks) error {
+	for handler, b := range all {
+		if b.TooLong == 0 {
+			continue
+		}
+		args := pgx.StrictNamedArgs{"id": b.TooLong}
+		if err := conn.QueryRow(ctx, readIsFetched, pg.Planned, args).Scan(&b.TooLongIsFetched); err != nil {
+			return err
+		}
+		all[handler] = b
+	}
+	return nil
 }
 
 // ToResend returns the messages that restore a handler's order now. It doesn't wait for the leader, but searches and

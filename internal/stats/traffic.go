@@ -8,7 +8,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/gapcheck"
 	"github.com/inboxd/inboxd/internal/health"
 	"github.com/inboxd/inboxd/internal/pg"
 )
@@ -89,7 +88,7 @@ CROSS JOIN LATERAL (
     FROM source_traffic WHERE source_id = s.id
 ) AS t
 LEFT JOIN LATERAL (
-    SELECT CASE WHEN NOT ` + gapcheck.IsFetched + ` THEN received_at END AS received_at FROM inbox_message
+    SELECT CASE WHEN NOT ` + pg.IsFetched + ` THEN received_at END AS received_at FROM inbox_message
     WHERE source_id = s.id AND received_at <= now()
       AND (t.accepted_at IS NULL OR s.silent_after > '0' AND t.accepted_at < now() - s.silent_after)
     ORDER BY id DESC LIMIT 1
