@@ -15,6 +15,7 @@ var challengeMarks = []struct{ firewall, header, value string }{
 	{"AWS WAF", "X-Amzn-Waf-Action", "captcha"},   // with 405
 	{"Cloudflare", "Cf-Mitigated", "challenge"},   // usually with 403
 	{"SiteGround", "Sg-Captcha", "challenge"},     // with 202
+	{"Vercel", "X-Vercel-Mitigated", "challenge"}, // with 403 or 429
 }
 
 // challenger returns the name of the firewall that has answered in the app's place, or "".

@@ -27,16 +27,21 @@ func answering(t *testing.T, status int, headers ...string) string {
 func TestAChallengeCountsAs502(t *testing.T) {
 	t.Parallel()
 	for header, status := range map[string]int{
-		"SG-Captcha: challenge":        http.StatusAccepted,
-		"x-amzn-waf-action: challenge": http.StatusAccepted,
-		"x-amzn-waf-action: captcha":   http.StatusMethodNotAllowed,
-		"cf-mitigated: challenge":      http.StatusForbidden,
+		"SG-Captcha: challenge":         http.StatusAccepted,
+		"x-amzn-waf-action: challenge":  http.StatusAccepted,
+		"x-amzn-waf-action: captcha":    http.StatusMethodNotAllowed,
+		"cf-mitigated: challenge":       http.StatusForbidden,
+		"Cf-Mitigated: challenge":       http.StatusBadRequest,
+		"x-vercel-mitigated: challenge": http.StatusTooManyRequests,
 	} {
 		h := handlerAt(answering(t, status, header))
 		h.PermanentStatuses = []int{http.StatusForbidden, http.StatusMethodNotAllowed}
 		r := forward(t, h)
 		if r.Verdict != inbox.VerdictRetry || r.ResponseStatus != status || !strings.HasPrefix(r.Error, "a firewall") {
 			t.Errorf("%s: got the verdict %d, the status %d and the error %q", header, r.Verdict, r.ResponseStatus, r.Error)
+		}
+		if _, asked := retries.AskedFor(&r, true); asked {
+			t.Errorf("%s: the app seems to have asked for a wait", header)
 		}
 		for _, atOpenBreaker := range []bool{false, true} {
 			r.Uncounted = atOpenBreaker

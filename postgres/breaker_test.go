@@ -114,6 +114,9 @@ func TestHasten(t *testing.T) {
 			results[i].ResponseStatus = 422
 		case 1:
 			results[i].Class = inbox.ClassResult
+		case 3: // a firewall's challenge
+			results[i].Class = inbox.ClassConnection
+			results[i].ResponseStatus = 400
 		}
 	}
 	f.MustRecord(t, results...)

@@ -120,7 +120,9 @@ func Hasten(
 	}
 
 	rows = slices.DeleteFunc(rows, func(r ruleRow) bool {
-		return r.status != inbox.Failed || slices.Contains(except, int(r.lastStatus)) ||
+		isChallenge := r.lastClass == inbox.ClassConnection // its status is the firewall's
+		blamesMessage := !isChallenge && slices.Contains(except, int(r.lastStatus))
+		return r.status != inbox.Failed || blamesMessage ||
 			!retries.WaitsForHandler(&r.Delivery, r.retryCount, r.maxRetryCount, now)
 	})
 	if err == nil {

@@ -115,7 +115,7 @@ func (l *lead) excuses(request Request, result *inbox.Result, now time.Time) boo
 	switch {
 	case !untried, result.Verdict != inbox.VerdictRetry, !mayBeALimit(result), asked > quotaPeriod:
 		return false
-	case result.ResponseStatus == http.StatusTooManyRequests:
+	case handlerStatus(result) == http.StatusTooManyRequests:
 		return now.Sub(l.addedSlotUsedAt) < quotaPeriod
 	case result.WasExcused:
 		return l.suspectsQuota(now)

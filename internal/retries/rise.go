@@ -164,7 +164,7 @@ func (r *Rise) removeInFlight(request Request) {
 // signOfQuota returns why the app's quota seems to be used up, or "" if it doesn't.
 func (r *Rise) signOfQuota(result *inbox.Result, now time.Time) Setback {
 	switch {
-	case result.ResponseStatus == http.StatusTooManyRequests:
+	case handlerStatus(result) == http.StatusTooManyRequests:
 		return TooManyRequests
 	case r.lead.suspectsQuota(now):
 		return MoreFailures
