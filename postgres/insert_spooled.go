@@ -61,6 +61,10 @@ func (db *DB) insertSpooled(
 		if stored, err = db.insertInLanes(ctx, tx, p, batch); err != nil {
 			return err
 		}
+		if err := db.deliveries.SpaceSpooled(ctx, tx, batch, stored); err != nil {
+			return err
+		}
+
 		var ids []int64
 		for _, s := range stored {
 			if !s.Duplicate {

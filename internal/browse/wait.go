@@ -81,8 +81,8 @@ func (f *waitFacts) explain() Wait {
 func (f *waitFacts) ownWait() Wait {
 	switch {
 	case f.IsSpaced && f.Head == 0:
-		return Wait{Reason: "Its ordering key has fallen behind, so it waits for the spacing after the previous message. " +
-			"The handler may still be working on that one.", Until: f.Due}
+		return Wait{Reason: "Its ordering key has fallen behind, so it waits for the spacing. That gives the handler " +
+			"time for its work between two messages.", Until: f.Due}
 	case f.Failed && !f.Due.IsZero() && (f.Head == 0 || (f.HeadStatus != inbox.ManualRequired && f.Due.After(f.HeadDue))):
 		return Wait{Reason: "It has failed, and waits for its retry.", Until: f.Due}
 	case f.Head != 0:

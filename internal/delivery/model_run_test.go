@@ -68,10 +68,11 @@ func TestModel(t *testing.T) {
 	t.Run("with spacing", func(t *testing.T) {
 		t.Parallel()
 		checkModel(t, []modelHandler{
-			{name: "skipping", ordered: true, passes: true, behind: true},
+			{name: "skipping", ordered: true, passes: true, behind: true, quiet: true},
 			{name: "blocking", ordered: true, blocks: true, passes: true, behind: true},
 			{name: "latest", ordered: true, latestOnly: true, passes: true, behind: true},
-		}, "space", "retry", "replay", "supersede", "wake", "choose head", "pass", "step back, PENDING")
+		}, "space", "space after the spool", "retry", "replay", "supersede", "wake", "choose head", "pass",
+			"step back, PENDING")
 	})
 }
 

@@ -46,16 +46,86 @@ func (m *model) forgetEndedLanes() {
 	})
 }
 
-// done returns the result of a success. At a handler that is behind, the message has waited for long.
+// done returns the result of a success. At a handler that is behind, the message has waited for long. The next one
+// arrived long after it, unless the keys are quiet.
 func (c *heldClaim) done() inbox.Result {
-	if !c.model.delivery.handler.behind {
+	h := c.model.delivery.handler
+	if !h.behind {
 		return storetest.Done(c.Claim)
 	}
 	claim := c.Claim
 	claim.ReceivedAt = storetest.Hour(0)
+	if h.quiet {
+		claim.ReceivedAt = time.Now()
+	}
 	r := lateAnswer(claim, 0)
 	r.Ended = time.Now().Add(24 * time.Hour)
 	return r
+}
+
+// recordQuietly records results. Meanwhile, the waiting deliveries of quiet keys look a minute older than they are.
+func (r *modelRun) recordQuietly(t *rapid.T, results []inbox.Result) ([]inbox.Recorded, error) {
+	const (
+		age = `
+UPDATE delivery SET received_at = received_at - interval '1 min' WHERE handler_id = $1 AND status = 'WAITING'`
+		restore = `
+UPDATE delivery AS d SET received_at = m.received_at FROM inbox_message AS m WHERE d.handler_id = $1 AND m.id = d.id`
+	)
+	for _, h := range r.handlers {
+		if !h.quiet {
+			continue
+		}
+		_, err := r.db.Pool.Exec(t.Context(), age, h.id)
+		r.must(t, err)
+		defer func() {
+			_, err := r.db.Pool.Exec(t.Context(), restore, h.id)
+			r.must(t, err)
+		}()
+	}
+	return r.db.Record(t.Context(), storetest.Owner, results)
+}
+
+// receiveSpooled stores a message that has waited in the spool. It is the transition "space after the spool".
+func (r *modelRun) receiveSpooled(t *rapid.T) {
+	message := r.drawMessage(t, nil, "all")
+	r.log("receive %s from the spool: type %s, ordering key %q", message.name, message.messageType, message.orderKey)
+	r.must(t, r.snapshots.Refresh(t.Context()))
+	snapshot := r.snapshots.Current()
+	messages := []*modelMessage{message}
+	batch := r.route(snapshot, messages)
+	batch[0].Headers = batch[0].Headers.WithSpooled(time.Hour)
+	batch[0].ReceivedAt = time.Now()
+
+	stored, err := r.db.Insert(t.Context(), snapshot.Version, batch)
+	r.must(t, err)
+	r.receiveStored(t, messages, stored)
+	r.supersede(messages)
+
+	headsWait := true
+	for _, d := range r.filter(func(d *modelDelivery) bool { return d.message == message && d.inLane() }) {
+		waiting := r.waitingWith(d)
+		if d.is(inbox.Waiting) && slices.MinFunc(waiting, byNumber) != d {
+			continue
+		}
+		r.seen["space after the spool"]++
+		r.spaced[d.lane()] = true
+		heads := r.filter(func(o *modelDelivery) bool { return o.lane() == d.lane() && o.is(inbox.Pending) })
+		headsWait = headsWait && len(heads) > 0
+		for _, head := range heads {
+			head.due = modelLater
+		}
+	}
+
+	var spaced int
+	r.must(t, r.db.Pool.QueryRow(t.Context(), `SELECT count(spaced_until) FROM lane`).Scan(&spaced))
+	if spaced != len(r.spaced) {
+		failModel(t, "%d lanes are spaced, want %d", spaced, len(r.spaced))
+	}
+	if headsWait {
+		r.followSpacings(t)
+	} else { // a head that has been sent keeps its times, so the spacing can't be prolonged
+		r.wait(t)
+	}
 }
 
 // followSpacings checks the times that a batch of results has set, and then prolongs them.

@@ -81,7 +81,7 @@ func (r *modelRun) step(t *rapid.T) {
 	}
 	if r.handlers[0].behind {
 		succeed := func(t *rapid.T) { r.succeed(t) } // single results would rarely have a delivery behind them
-		steps = append(steps, step{succeed, true}, step{r.receive, true})
+		steps = append(steps, step{r.receiveSpooled, true}, step{succeed, true}, step{r.receive, true})
 	}
 	if r.handlers[0].passes {
 		waits := has(func(d *modelDelivery) bool { return d.is(inbox.Waiting) })
@@ -318,7 +318,7 @@ func (r *modelRun) record(t *rapid.T, claims []*heldClaim) {
 	for _, c := range claims {
 		results = append(results, *c.result)
 	}
-	recorded, err := r.db.Record(t.Context(), storetest.Owner, results)
+	recorded, err := r.recordQuietly(t, results)
 	r.must(t, err)
 	var ended []*modelClaim
 	first := 0 // of the transaction; a second result for a delivery begins a new one

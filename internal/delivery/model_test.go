@@ -29,6 +29,7 @@ type modelHandler struct {
 	ordered, blocks, paused     bool // blocks: a parked delivery blocks its lane
 	delayed, latestOnly, passes bool
 	behind                      bool // its messages have waited for long, so that their lanes are spaced
+	quiet                       bool // they have arrived close together, and nothing has followed
 }
 
 type modelMessage struct {

@@ -100,6 +100,27 @@ func TestABacklogIsSpaced(t *testing.T) {
 	}
 }
 
+func TestAQuietKeyIsSpaced(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		newest string // when the last message has arrived
+		want   time.Duration
+	}{
+		"nothing has followed": {`now() - interval '1 min'`, time.Second},
+		"a new one has come":   {`now() + interval '1 h'`, 150 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newPassingApp(t)
+			a.store("a1", "a2", "a3")
+			a.Exec(t, `UPDATE delivery SET received_at = CASE id WHEN 3 THEN `+test.newest+` ELSE now() - interval '1 min' END`)
+			first := a.MustClaim(t, 1)[0]
+			if got := a.MustRecord(t, lateAnswer(first, 300*time.Millisecond))[0].Spacing; got != test.want {
+				t.Errorf("the spacing is %s, want %s", got, test.want)
+			}
+		})
+	}
+}
+
 func TestSpacingCountsFromTheAnswer(t *testing.T) {
 	a := newPassingApp(t)
 	a.store("a1", "a2")

@@ -44,6 +44,49 @@ func TestSpacing(t *testing.T) {
 	}
 }
 
+func TestSpacingOfAQuietKey(t *testing.T) {
+	t.Parallel()
+	const s, ms = time.Second, time.Millisecond
+	for name, test := range map[string]struct {
+		gap, quietFor time.Duration
+		behind        int
+		want          time.Duration
+	}{
+		"close events":         {300 * ms, time.Minute, 0, s},
+		"events of one moment": {0, time.Minute, 5, s},
+		"a wider gap":          {3 * s, time.Minute, 0, 1500 * ms},
+		"not quiet yet":        {300 * ms, 5 * s, 0, 150 * ms},
+		"a long backlog":       {300 * ms, time.Minute, 6, 0},
+	} {
+		r := &inbox.Result{
+			Claim: inbox.Claim{OrderingKey: "a", ReceivedAt: epoch}, Verdict: inbox.VerdictDone, Ended: epoch.Add(time.Hour),
+		}
+		next := retries.Successor{ReceivedAt: epoch.Add(test.gap), Behind: test.behind, QuietFor: test.quietFor}
+		if got := retries.Spacing(&inbox.Handler{PassRejected: true}, r, next); got != test.want {
+			t.Errorf("%s: Spacing = %s, want %s", name, got, test.want)
+		}
+	}
+}
+
+func TestSpacingAfterSpool(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		handler          *inbox.Handler
+		spooledFor, want time.Duration
+	}{
+		"half of the time":    {&inbox.Handler{PassRejected: true}, time.Second, 500 * time.Millisecond},
+		"two seconds at most": {&inbox.Handler{PassRejected: true}, time.Hour, 2 * time.Second},
+		"a strict handler":    {&inbox.Handler{}, time.Hour, 0},
+		"a pull handler":      {&inbox.Handler{PassRejected: true, Pull: true}, time.Hour, 0},
+		"a function":          {&inbox.Handler{PassRejected: true, URL: "func:f"}, time.Hour, 0},
+		"a deleted handler":   {nil, time.Hour, 0},
+	} {
+		if got := retries.SpacingAfterSpool(test.handler, test.spooledFor); got != test.want {
+			t.Errorf("%s: SpacingAfterSpool = %s, want %s", name, got, test.want)
+		}
+	}
+}
+
 // A replay has been accepted. The message behind it has failed long ago and still pauses, but its retry is due. If the
 // spacing held up only that retry, the new message would pass it unchecked.
 func TestSpacingGivesNoChanceToPass(t *testing.T) {
