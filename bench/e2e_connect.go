@@ -33,6 +33,10 @@ var connectRuns = []connectRun{
 		kind: e2eKind{slots: defaultConcurrency, oneKey: true, share: 10},
 	},
 	{
+		flag: "backlog", name: "e2e, connect, a backlog of three events for each key",
+		kind: e2eKind{slots: defaultConcurrency, perKey: 3, backlog: true},
+	},
+	{
 		flag: "slow", name: "e2e, connect, 150 a second to an app of 200 ms",
 		kind: e2eKind{slots: defaultConcurrency, rate: 150, appTakes: 200 * time.Millisecond, share: 80},
 	},

@@ -32,6 +32,8 @@ type e2eKind struct {
 	slots    int           // the handler's concurrency; 0 means --concurrency
 	rising   bool          // its max_concurrency is --concurrency
 	oneKey   bool          // all events have the same ordering key
+	perKey   int           // unless 0, each ordering key has this number of events in a row
+	backlog  bool          // the handler is paused while the events arrive, and only their delivery is measured
 	appTakes time.Duration // for each request
 	distance time.Duration // added to each round trip to the database
 }
@@ -137,17 +139,26 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	load, err := startLoadWhenEmpty(ctx, conn, "--to=http://"+address, "--database-url="+subject.sourceURL,
 		fmt.Sprintf("--rate=%d", kind.rate), fmt.Sprintf("--connections=%d", cmd.Connections),
 		fmt.Sprintf("--messages=%d", messages), fmt.Sprintf("--size=%d", cmd.Size), "--times",
-		fmt.Sprintf("--one-key=%t", kind.oneKey))
+		fmt.Sprintf("--one-key=%t", kind.oneKey), fmt.Sprintf("--per-key=%d", kind.perKey))
 	if err != nil {
 		return run, err
 	}
-	before := serverCPU(ctx, conn)
-	atStart := gateway.cpu()
+
 	var (
 		sent loadReport
 		got  sinkReport
 	)
-	if err := errors.Join(load.readJSON(&sent), sink.readJSON(&got), awaitEmpty(ctx, conn)); err != nil {
+	awaitLoad := func() error { return load.readJSON(&sent) }
+	if kind.backlog {
+		if err := collectBacklog(ctx, conn, awaitLoad); err != nil {
+			return run, err
+		}
+		sent.Started = time.Now()
+		awaitLoad = func() error { return nil }
+	}
+	before := serverCPU(ctx, conn)
+	atStart := gateway.cpu()
+	if err := errors.Join(awaitLoad(), sink.readJSON(&got), awaitEmpty(ctx, conn)); err != nil {
 		return run, err
 	}
 	run.rate = float64(messages) / time.Since(sent.Started).Seconds()
@@ -170,6 +181,27 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	run.disk = (filled.disk - empty.disk) / stored
 	run.wal = (filled.wal - empty.wal) / stored
 	return run, err
+}
+
+// collectBacklog pauses the handler until the load has ended, and for so long afterwards that all keys count as quiet.
+func collectBacklog(ctx context.Context, conn *pgx.Conn, awaitLoad func() error) error {
+	const (
+		setPaused = `UPDATE handler SET paused = $1 WHERE name = 'bench'`
+		quietFor  = 6 * time.Second
+	)
+	if _, err := conn.Exec(ctx, setPaused, true); err != nil {
+		return fmt.Errorf("pause the handler: %w", err)
+	}
+	if err := awaitLoad(); err != nil {
+		return err
+	}
+	if err := wait(ctx, quietFor); err != nil {
+		return err
+	}
+	if _, err := conn.Exec(ctx, setPaused, false); err != nil {
+		return fmt.Errorf("resume the handler: %w", err)
+	}
+	return nil
 }
 
 // storage is the size of the database and the position in the WAL, in bytes.

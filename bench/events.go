@@ -38,6 +38,8 @@ const (
 type eventGenerator struct {
 	object string // the id of the latest event's object, which determines its ordering key
 	oneKey bool   // all events are updates of one object
+	perKey int    // unless 0, each object has this number of updates in a row
+	count  int    // of the events so far
 }
 
 // next returns an event with the given id. About one in a hundred has the ordering key of the event before it.
@@ -48,6 +50,10 @@ func (g *eventGenerator) next(id string) ([]byte, error) {
 		eventType = "charge.updated"
 		template = chargeTemplate
 		g.object = "ch_1"
+	case g.perKey > 0:
+		eventType = "charge.updated"
+		template = chargeTemplate
+		g.object = fmt.Sprint("ch_", g.count/g.perKey)
 	case n < 3 && strings.HasPrefix(g.object, "ch_"):
 		eventType, template = "charge.updated", chargeTemplate
 	case n < 45:
@@ -63,6 +69,8 @@ func (g *eventGenerator) next(id string) ([]byte, error) {
 		template = invoiceTemplate
 		g.object = "in_" + randomID()
 	}
+	g.count++
+
 	var filled, indented bytes.Buffer
 	g.fill(&filled, fmt.Sprintf(eventTemplate, id, template, eventType))
 	if err := json.Indent(&indented, filled.Bytes(), "", "  "); err != nil {

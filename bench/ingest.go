@@ -241,6 +241,7 @@ type loadCommand struct {
 	Rate        int    // messages per second; 0 means full speed
 	Times       bool
 	OneKey      bool
+	PerKey      int
 
 	CountRefused bool // count the 503s, instead of failing at the first
 	AwaitEOF     bool // after the warm-up, wait until standard input is closed
@@ -310,7 +311,7 @@ func (cmd *loadCommand) Run(ctx context.Context, p *Program) error {
 	warmUp := warmUp(cmd.Messages)
 	requests := make([][]byte, warmUp+cmd.Messages)
 	var (
-		events = eventGenerator{oneKey: cmd.OneKey}
+		events = eventGenerator{oneKey: cmd.OneKey, perKey: cmd.PerKey}
 		size   int
 	)
 	for i := range requests {
