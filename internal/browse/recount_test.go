@@ -103,3 +103,44 @@ func TestRecountManyMessages(t *testing.T) {
 		}
 	}
 }
+
+// TestRecountAfterRetention: the days whose messages have expired keep their counters.
+func TestRecountAfterRetention(t *testing.T) {
+	t.Parallel()
+	const day = 24 * time.Hour
+	for name, test := range map[string]struct {
+		messageDays int
+		oneIsKept   bool // as if it were parked
+		perRequest  int64
+	}{
+		"a message per request":      {messageDays: 1, perRequest: 1},
+		"batches":                    {messageDays: 1, perRequest: 100},
+		"a message outlasts its day": {messageDays: 1, perRequest: 1, oneIsKept: true},
+		"the period has grown since": {messageDays: 30, perRequest: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t)
+			f.Exec(t, `UPDATE source SET message_days = $1`, test.messageDays)
+			if test.oneIsKept {
+				f.Exec(t, `SELECT make_partition('inbox_message', ((now() - interval '60 h') AT TIME ZONE 'UTC')::date)`)
+				f.StoreMessages(t, f.SourceID, 1, 60*time.Hour)
+			}
+			f.StoreMessages(t, f.SourceID, 30_000, time.Hour)
+
+			from := time.Now().Add(-3 * day).Truncate(time.Second)
+			filter := inbox.HistoryFilter{From: from, To: from.Add(3 * day), Step: day}
+			steps, _, err := f.RecountHistory(t.Context(), filter, []inbox.HistoryStep{
+				{At: from, Accepted: 9000},
+				{At: from.Add(day), Accepted: 8000},
+				{At: from.Add(2 * day), Accepted: 30_000 / test.perRequest},
+			})
+			if err != nil || len(steps) != 3 {
+				t.Fatalf("RecountHistory = %+v, %v, want three steps", steps, err)
+			}
+			if steps[0].Accepted != 9000 || steps[1].Accepted != 8000 || steps[2].Accepted < 29_900 {
+				t.Errorf("RecountHistory = %+v, want 9000, 8000 and about 30000 messages", steps)
+			}
+		})
+	}
+}
