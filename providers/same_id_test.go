@@ -80,6 +80,11 @@ func TestSameID(t *testing.T) {
 			`{"_id": "d", "topic": "delivery", "attempts": $, "sent": "2026-11-30T12:0$:00Z"}`, "1", "2", false,
 		},
 		{
+			"usps", "a second subscription's copy",
+			`{"subscriptionId": "s$", "timestamp": "2026-11-30T12:0$:00Z", "payload": "{}", "links": [{"href": "/s$"}]}`,
+			"1", "2", false,
+		},
+		{
 			"fedex", "a retry",
 			`{"outputMetaData": [$], "transactionId": "$", "output": {"completeTrackResults": [{"trackingNumber": "1",
 			  "trackResults": [{"latestStatusDetail": {"code": "DL"}, "scanEvents": [{"date": "2026-11-30T12:00:00Z"}]}]}]}}`,

@@ -50,6 +50,7 @@ message_id: "{json:id}"
 		"Mercado Pago":                  {"mercadopago", "", true},
 		"PayPal":                        {"paypal", "", true},
 		"Klarna":                        {"klarna", "", true},
+		"PagBank":                       {"pagbank", "", true},
 		"Shopify":                       {"shopify", "", false},
 		"an unknown provider":           {"own", "", false},
 		"a user's sheet":                {"own", own("own", ""), false},

@@ -15,7 +15,10 @@ facts:
     - >-
       A new subscription reportedly first sends a message with the scope subscription.validate (type dhl-push). To
       activate it, a handler must send that message's header DHL-API-Hook-Secret to DHL's API. Operators can't see that
-      header.
+      header, but the body reportedly has the same value in its field secret.
+    - >-
+      It is unconfirmed whether subscription.validate and subscription.ready have your token. If they are refused, the
+      subscription never becomes active. In that case, use the provider none, whose secret URL replaces the token.
     - >-
       Detail: The type, the keys and the event time are those of the first element of shipments. A body without
       shipments has no keys and no event time.

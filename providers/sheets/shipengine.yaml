@@ -11,8 +11,11 @@ facts:
     - Events have no id, so two identical events become one message.
     - Older ShipStation events contain only a URL for the data. Fetch it only if it is on one of ShipStation's hosts.
     - >-
-      Only tracking events have an ordering key and an event time. Others, such as a finished batch of labels, aren't
-      ordered with a parcel's tracking events.
+      Only a parcel's tracking events have an ordering key and an event time. Others, such as a finished batch of
+      labels, aren't ordered with them.
+    - >-
+      Freight tracking (FREIGHT_TRACK_EVENT_V2) has no tracking number, and isn't ordered. To order it, set ordering_key
+      to ["{json:data.tracking_number}", "{json:data.freight_shipment_id}"].
   sources: [docs.shipstation.com]
 path_token: true
 warnings:

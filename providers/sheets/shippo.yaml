@@ -9,7 +9,7 @@ facts:
   timeout: 3s
   retries: >-
     twice, but not after most 4xx responses (reported), so a wrong secret loses events. Fetch the trackers from the API
-    afterwards.
+    afterwards. automations_label_resolved is reportedly sent only once.
   pitfalls:
     - >-
       The variants that end in by-shipment order a label's tracking updates with its transaction. batch_created and

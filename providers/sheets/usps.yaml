@@ -36,6 +36,8 @@ require:
   - {value: "{json:payload}", matches: '(?s)\s*\{.*'}
 
 message_id: "payload:{sha256:json:payload}"
+# A repeat has its own time, and a second subscription's copy has its own id and links.
+duplicate: {without: ["json:subscriptionId", "json:timestamp", "json:links"]}
 message_type: ["{payload:statusCategory}", "{json:subscriptionType}"]
 ordering_key: ["{payload:uniqueTrackingID}", "{payload:trackingNumber}"]
 # A message may have only the new scans, not the parcel's whole state.

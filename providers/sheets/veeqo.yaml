@@ -8,8 +8,8 @@ facts:
   pitfalls:
     - The token doesn't protect the body. Fetch the order from the API before you move money.
     - >-
-      Veeqo's API reference describes no webhooks, so the header X-Veeqo-Topic and the fields of this sheet are
-      unconfirmed.
+      Veeqo's API reference describes no webhooks, so it is unconfirmed that Veeqo sends any. So are the header
+      X-Veeqo-Topic and the fields of this sheet.
 
 secrets:
   url_token: a long random token that you choose and append to the URL as ?token=…
