@@ -13,6 +13,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/connect"
 	"github.com/inboxd/inboxd/internal/lib/mocksecret"
+	"github.com/inboxd/inboxd/internal/retention"
 	"github.com/inboxd/inboxd/internal/tenants"
 )
 
@@ -120,7 +121,8 @@ func (s *server) CreateSource(
 	}
 	s.reload(ctx)
 	shown := s.sourcesWithHealth(ctx, source)[0]
-	shown.Warnings = append(shown.Warnings, s.sqsSourceWarnings(ctx, source)...)
+	shown.Warnings = slices.Concat(shown.Warnings, s.sqsSourceWarnings(ctx, source),
+		s.passOn(retention.LongPeriodWarnings(inbox.DefaultRetention, source.Retention)))
 	return CreateSource201JSONResponse(shown), nil
 }
 

@@ -1,0 +1,113 @@
+//go:build system
+
+package commands_test
+
+import (
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/providers"
+)
+
+func TestALongPeriodGetsAWarning(t *testing.T) {
+	t.Parallel()
+	const risk = "max_locks_per_transaction"
+	i := rig.NewWorld(t).Start(t)
+	for _, step := range []struct {
+		command string
+		warns   bool
+	}{
+		{"sources create year --provider stripe --mock --message-days 365 --outcome-days 365 --key-days 0", false},
+		{"sources create shop --provider stripe --mock --outcome-days 366 --key-days 0", true},
+		{"sources change shop --body-limit 2048", false},
+		{"sources change shop --message-days 0 --outcome-days 0", true},
+		{"sources change shop --message-days 30", false},
+	} {
+		output := i.Command(t, 0, strings.Fields(step.command)...)
+		if strings.Contains(output, "Warning: Keeping data") != step.warns {
+			t.Errorf("%s prints %s", step.command, output)
+		}
+	}
+
+	const file = `sources: [{name: kept, provider: none, message_days: %d, outcome_days: %[1]d, key_days: 0}]`
+	applyText(t, i, 0, fmt.Sprintf(file, 2555), "", risk)
+	if again := applyText(t, i, 0, fmt.Sprintf(file, 2555), ""); strings.Contains(again, risk) {
+		t.Errorf("an unchanged apply warns: %s", again)
+	}
+	applyText(t, i, 0, fmt.Sprintf(file, 0), "", risk)
+	if report := fmt.Sprint(i.Findings(t)); !strings.Contains(report, risk) {
+		t.Errorf("kept_forever doesn't name the risk: %s", report)
+	}
+}
+
+func TestANewLookupKeyNamesThoseItDrops(t *testing.T) {
+	t.Parallel()
+	w := rig.NewWorld(t)
+	i := w.Start(t)
+	i.Expect(t, 0, "connect stripe --name shop --to "+rig.NewDownstream(t, nil).URL+" --secret-file "+
+		rig.TempFile(t, "whsec_lookup"))
+	const countKeys = `SELECT cardinality(lookup_keys) FROM source WHERE name = 'shop'`
+	suggested := w.Count(t, countKeys)
+
+	warning := i.Command(t, 0, "sources", "change", "shop", "--lookup-key", "{json:data.object.metadata.order}")
+	_, command, found := strings.Cut(warning, "To keep them too, run: ")
+	if !found {
+		t.Fatalf("the change prints %q", warning)
+	}
+	command, _, _ = strings.Cut(command, "\n")
+	i.Shell(t, command)
+	if got := w.Count(t, countKeys); got != suggested+1 {
+		t.Errorf("after %s, the source has %d keys, want %d", command, got, suggested+1)
+	}
+}
+
+// TestMessagesWithoutAnOrderingKey: the bodies are those of DoorDash Drive's classic API.
+func TestMessagesWithoutAnOrderingKey(t *testing.T) {
+	t.Parallel()
+	const (
+		password = "Yx3kQ9mVb7Lr2TnW8cZd5HfJ"
+		classic  = `{"event_category": "dasher_confirmed", "delivery": {"id": 7, "external_delivery_id": "D%d"}}`
+	)
+	i := rig.NewWorld(t).Start(t)
+	app := rig.NewDownstream(t, nil).URL
+	i.Expect(t, 0, "connect doordash-drive --name dash --to "+app+" --secret-file "+rig.TempFile(t, "hook:"+password))
+	post := func(body string) {
+		credentials := base64.StdEncoding.EncodeToString([]byte("hook:" + password))
+		request := &providers.Request{
+			Method: http.MethodPost, Path: "/in/dash", Body: []byte(body),
+			Header: http.Header{"Authorization": {"Basic " + credentials}, "Content-Type": {"application/json"}},
+		}
+		if status := i.PostSigned(t, request); status != http.StatusOK {
+			t.Fatalf("%s got %d", body, status)
+		}
+	}
+	wantNote := func(when string, want bool) {
+		t.Helper()
+		if found := i.Findings(t); slices.Contains(rig.Kinds(found), "ordering_key_missing") != want {
+			t.Errorf("%s, doctor reports %+v", when, found)
+		}
+	}
+
+	// The sample of this sheet has no key, unlike Apple's real events.
+	i.Expect(t, 0, "sources create apple --provider apple-app-store --variant by-purchase --mock")
+	i.Expect(t, 0, "handlers create apple --source apple --ordering key --to "+app)
+	for n := range 10 {
+		wantNote("with few messages", false)
+		post(fmt.Sprintf(classic, n))
+		i.Shell(t, "inboxd send apple")
+	}
+	wantNote("with ten messages", true)
+	i.Shell(t, "inboxd send dash")
+	wantNote("after a sample with a key", true)
+
+	i.Expect(t, 0, "handlers change dash --ordering none")
+	wantNote("without an ordered handler", false)
+	i.Expect(t, 0, "handlers change dash --ordering key")
+	post(`{"event_name": "DASHER_CONFIRMED", "external_delivery_id": "D1"}`)
+	wantNote("after a message with a key", false)
+}
