@@ -233,8 +233,8 @@ func TestTroubleOfABadMessage(t *testing.T) {
 // TestExtentOfAFailure: a handler that always rejects most of its messages must not hide an outage.
 func TestExtentOfAFailure(t *testing.T) {
 	t.Parallel()
-	const named = `These types fail: "charge.updated". If it doesn't need a type that it always rejects, see the ` +
-		`commands in: inboxd handlers get app`
+	const named = `These types fail: "charge.updated". To stop one that it doesn't need, see ` +
+		"`inboxd handlers get app`"
 	for _, test := range []struct {
 		name, kinds, says string
 		doneAgo           int

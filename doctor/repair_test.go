@@ -13,8 +13,7 @@ import (
 // repairCase changes a source shop and its handler books, which work.
 type repairCase func(s *inbox.Source, h *inbox.Handler, v *inbox.Vitals)
 
-// assess returns the repairs of the source and of the handler as one.
-func (change repairCase) assess() (all tally.Repair) {
+func (change repairCase) assessments() []inbox.Assessment {
 	s := &inbox.Source{ID: 1, Name: "shop", Enabled: true, UpdatedAt: ago(500)}
 	h := &inbox.Handler{ID: 1, Name: "books", Sources: []string{"shop"}, UpdatedAt: ago(400)}
 	v := &inbox.Vitals{Led: true}
@@ -23,7 +22,12 @@ func (change repairCase) assess() (all tally.Repair) {
 	change(s, h, v)
 
 	judge := Judge{Sources: []*inbox.Source{s}, Handlers: []*inbox.Handler{h}, Vitals: v}
-	for _, a := range judge.Assess(nil) {
+	return judge.Assess(nil)
+}
+
+// assess returns the repairs of the source and of the handler as one.
+func (change repairCase) assess() (all tally.Repair) {
+	for _, a := range change.assessments() {
 		if r := a.Trouble.Repair; r != nil {
 			all.Commands = append(all.Commands, r.Commands...)
 			all.Leftovers = append(all.Leftovers, r.Leftovers...)
@@ -115,7 +119,8 @@ func TestFindingsThatWaitForAPerson(t *testing.T) {
 		change        repairCase
 		says, command string
 		last          time.Time
-		unproven      bool
+
+		unproven, needsResend bool
 	}{
 		"a broken order": {
 			change: withBrokenOrder(ago(90)), says: "after newer ones", last: ago(90),
@@ -137,10 +142,12 @@ func TestFindingsThatWaitForAPerson(t *testing.T) {
 			command: "inboxd quarantine verify --source shop --refused-for source_disabled",
 		},
 		"an oversized request": {
-			change: withUnkept("too_large"), says: "too_large", last: ago(90), unproven: true,
+			change: withUnkept("too_large"), says: "too_large", last: ago(90), unproven: true, needsResend: true,
 			command: "inboxd sources change shop --body-limit BYTES",
 		},
-		"an outage without a spool": {change: withUnkept("database_unavailable"), says: "send them again", last: ago(90)},
+		"an outage without a spool": {
+			change: withUnkept("database_unavailable"), says: "database_unavailable", last: ago(90), needsResend: true,
+		},
 	} {
 		left := test.change.assess().Leftovers
 		if len(left) != 1 {
@@ -149,7 +156,7 @@ func TestFindingsThatWaitForAPerson(t *testing.T) {
 		}
 		got := left[0]
 		if !strings.Contains(got.Text, test.says) || strings.Join(got.Commands, "; ") != test.command ||
-			!got.Last.Equal(test.last) || got.Unproven != test.unproven {
+			!got.Last.Equal(test.last) || got.Unproven != test.unproven || got.NeedsResend != test.needsResend {
 			t.Errorf("%s: the leftover is %+v, want %+v", name, got, test)
 		}
 	}

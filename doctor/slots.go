@@ -37,16 +37,20 @@ func (f finding) adviseOnSlots(h *inbox.Handler, rises []tally.Rise) {
 	case len(used) == 0:
 		f.Effect += " They aren't all in use, so more wouldn't help. Look for an ordering key that has most of the " +
 			"backlog, or for a slow database."
+		f.addCaveat("It has unused slots, so look for a busy ordering key or a slow database.")
 	case stopped >= 0:
 		f.Effect += " " + explainObstacle(h, used[stopped].Obstacle) + " For details, " + slotsManual
+		f.addCaveat(fmt.Sprintf("It has %s of at most %d slots.", slots, h.MaxConcurrency))
+		f.addCaveat(explainObstacle(h, used[stopped].Obstacle))
 	case slices.MaxFunc(used, bySlots).Slots < h.MaxConcurrency:
 		f.Effect += " inboxd is still measuring whether more would help. After a failure, that takes up to 2,000 " +
 			"accepted messages. The slots rise while the answers stay as quick, and begin again at --concurrency every few " +
 			"minutes."
 	case h.MaxConcurrency >= maxSlots:
-		f.Effect += " That is the highest maximum. If the handler can take more load, start another instance."
+		f.Effect += " That is the highest maximum."
+		f.addAdvice("If the handler can take more load, start another instance.")
 	default:
-		f.Effect += " If the handler can take more load, raise the maximum."
+		f.addAdvice("If the handler can take more load, raise the maximum.")
 		doubled := min(2*h.MaxConcurrency, maxSlots)
 		f.addCommand(fmt.Sprintf("inboxd handlers change %s --max-concurrency %d", h.Name, doubled))
 	}

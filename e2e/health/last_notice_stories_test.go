@@ -38,8 +38,22 @@ var stories = []story{
 	{name: "oversized", play: eventIsTooLarge, loses: true, says: []string{"too_large", "--body-limit"}},
 	{
 		name: "unspooled", install: withOwnRole, play: databaseIsDown, loses: true,
-		says: []string{"source unspooled", "send them again"},
+		says: []string{"source unspooled", "accept writes. Unless the provider has retried, let it send them again"},
 	},
+
+	// In these stories, the trace of the missing events ends before the incident does.
+	{
+		name: "burst", install: withSmallQuarantine, play: wrongSecretMeetsABurst, loses: true,
+		says: []string{"no copy of 15 requests", "send them again"},
+	},
+	{name: "expired", play: refusedRequestsExpire, loses: true, says: []string{"no copy of 2 requests"}},
+	{name: "recreated", play: sourceIsDeleted, loses: true, says: []string{"no copy of 2 requests"}},
+	{name: "filtered", play: filteringHandlerIsDeleted, loses: true, says: []string{"its expression failed"}},
+	{
+		name: "restarted", install: withOwnRole, play: instanceRestartsInAnOutage, loses: true,
+		says: []string{"unavailable from", "send them again"},
+	},
+	{name: "renamed", play: handlerIsReplaced, loses: true, commandsRepair: true, says: []string{"2 deliveries"}},
 }
 
 const otherSecret = "whsec_C3nV8kQ2wXr7TjB5mLd9ZsF4hPy6GaE1"
@@ -165,6 +179,12 @@ func withOwnRole(t *testing.T) *watchedInbox {
 
 // databaseIsDown loses a single event, which is too few to make its source fail.
 func databaseIsDown(s *shop) {
+	s.loseDatabase()
+	s.in.w.Exec(s, `ALTER ROLE `+s.in.role+` CONNECTION LIMIT -1`)
+}
+
+// loseDatabase sends an event during an outage of the database, which goes on after the chat has had the alarm.
+func (s *shop) loseDatabase() {
 	s.in.w.Exec(s, `ALTER ROLE `+s.in.role+` CONNECTION LIMIT 0`)
 	rig.Eventually(s, "the instance has lost its connections", func() bool {
 		return s.in.w.Count(s, `SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = $1`,
@@ -172,5 +192,4 @@ func databaseIsDown(s *shop) {
 	})
 	s.send("sub_a", "active", http.StatusServiceUnavailable)
 	rig.Eventually(s, "the chat has the alarm", func() bool { return len(s.in.chat.Shown()) > 0 })
-	s.in.w.Exec(s, `ALTER ROLE `+s.in.role+` CONNECTION LIMIT -1`)
 }

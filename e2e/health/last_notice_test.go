@@ -62,6 +62,9 @@ func (s *shop) judge(story story) {
 
 	messages := s.messages()
 	s.Logf("the chat says:\n%s", strings.Join(messages, "\n"))
+	if words := len(strings.Fields(messageText(messages[0]))); words > 70 {
+		s.Errorf("the first message has %d words: %s", words, messages[0])
+	}
 	if len(commandsIn(messages[0])) == 0 {
 		s.Errorf("the first message names no command: %s", messages[0])
 	}
@@ -69,6 +72,7 @@ func (s *shop) judge(story story) {
 		return
 	}
 	for _, command := range commands {
+		command = s.filledIn(command)
 		s.in.Shell(s.T, command)
 		if repair, isDryRun := strings.CutSuffix(command, " --dry-run"); isDryRun {
 			s.in.Shell(s.T, repair)
@@ -83,6 +87,9 @@ var (
 	quotedCommand = regexp.MustCompile("`(inboxd [^`]+)`")
 )
 
+// messageText returns the line of a chat's message that has the notice's text.
+func messageText(message string) string { return strings.Split(message, "\n")[1] }
+
 func commandsIn(message string) (commands []string) {
 	for _, match := range quotedCommand.FindAllStringSubmatch(message, -1) {
 		commands = append(commands, match[1])
@@ -96,12 +103,14 @@ type watchedInbox struct {
 	w           *rig.World
 	chat, pager *alerttest.Fake
 
-	role string // with which the instance connects; set only if a story has the installation to itself
+	settings []func(*gateway.Config)
+	role     string // with which the instance connects; set only if a story has the installation to itself
 }
 
 func newWatchedInbox(t *testing.T, w *rig.World, change ...func(*gateway.Config)) *watchedInbox {
 	in := &watchedInbox{
 		Instance: w.Start(t, change...), w: w, chat: alerttest.New(t, "slack"), pager: alerttest.New(t, "pagerduty"),
+		settings: change,
 	}
 	const create = "handlers create --source inboxd --incidents "
 	in.Expect(t, 0, create+"chat --format slack --to-file "+rig.TempFile(t, in.chat.URL))
@@ -120,22 +129,25 @@ type shop struct {
 	*testing.T
 	in   *watchedInbox
 	name string // of its source and its handler
+	app  string // the URL
 
 	events  int
 	sent    map[string]string // the latest status of each subscription at the provider
 	down    atomic.Bool       // the app answers 503
 	rejects atomic.Value      // a status to which the app answers 500
 
-	mu     sync.Mutex
-	stored map[string]string // like sent, at the app; guarded by mu
+	mu       sync.Mutex
+	stored   map[string]string // like sent, at the app; guarded by mu
+	requests map[string]int    // by subscription; guarded by mu
 }
 
 const shopSecret = "whsec_M8bq2LxT7vRk4NcW9dZs5HfJ3gYp6AeU"
 
 func newShop(t *testing.T, in *watchedInbox, name string) *shop {
 	s := &shop{T: t, in: in, name: name, sent: map[string]string{}, stored: map[string]string{}}
-	app := rig.NewDownstream(t, s.serve)
-	in.Command(t, 0, "connect", "stripe", "--name", name, "--to", app.URL, "--secret-file", rig.TempFile(t, shopSecret))
+	s.requests = map[string]int{}
+	s.app = rig.NewDownstream(t, s.serve).URL
+	in.Command(t, 0, "connect", "stripe", "--name", name, "--to", s.app, "--secret-file", rig.TempFile(t, shopSecret))
 	// Quick retries show early that the app still fails, or that it works again.
 	s.run("handlers change NAME --backoff-base 2s --backoff-cap 5s --max-retry-count 100 --breaker-pause 5s")
 	return s
@@ -157,7 +169,15 @@ func (s *shop) serve(w http.ResponseWriter, _ *http.Request, body []byte) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.stored[subscription.ID] = subscription.Status
+		s.requests[subscription.ID]++
 	}
+}
+
+// requestsFor returns how many events about a subscription the app has accepted.
+func (s *shop) requestsFor(subscription string) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.requests[subscription]
 }
 
 // run runs a command, in which NAME stands for the shop's source or handler.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -34,6 +36,11 @@ type Incident struct {
 	kinds        string // of the findings that it has had, separated by spaces; only appended to
 	toldKinds    string
 	settled      bool // it is closed, and no notice is due
+}
+
+// hadFinding reports whether the incident has had a finding of this kind.
+func (i *Incident) hadFinding(kind string) bool {
+	return slices.Contains(strings.Fields(i.kinds), kind)
 }
 
 // IncidentFilter selects incidents. Fields with zero values don't filter, except Limit.

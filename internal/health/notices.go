@@ -130,7 +130,7 @@ func (w *Watcher) notice(
 		n.Text = "Messages get through again, but something is left. " + i.Summary
 	}
 
-	n.Text += openSteps(i.Subject, latest)
+	n.Text += w.openSteps(i.Subject, latest)
 	return n
 }
 

@@ -13,8 +13,16 @@ import (
 // outage is a time in which no instance could use the database. The instances forget it after a minute, so the leader
 // keeps it for the rest of the installation's incident.
 type outage struct {
-	since, until    time.Time // zero if there was none
-	stored, waiting int64     // see IncidentStore.Spooled
+	since, until time.Time // zero if there was none
+	spooled      Spooled
+	restarted    bool // an instance that takes webhooks has started during it
+}
+
+// Spooled is what the spools have taken since a time.
+type Spooled struct {
+	Stored  int64 // messages
+	Waiting int64 // requests
+	InUse   bool  // an instance has reported on a spool, even if that was empty
 }
 
 // follow updates the outage from the instances' problems, and counts what was spooled.
@@ -26,15 +34,15 @@ func (o *outage) follow(ctx context.Context, store IncidentStore, problems []Pro
 			}
 			o.since = instant.EarliestSet(o.since, p.Since)
 			o.until = instant.Latest(o.until, p.Until)
+			o.restarted = o.restarted || p.uncounted
 		}
 	}
 
 	if !o.since.IsZero() {
 		ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 		defer cancel()
-		if stored, waiting, err := store.Spooled(ctx, o.since); err == nil { // the incident doesn't wait for them
-			o.stored = stored
-			o.waiting = waiting
+		if spooled, err := store.Spooled(ctx, o.since); err == nil { // the incident doesn't wait for them
+			o.spooled = spooled
 		}
 	}
 }
@@ -53,20 +61,35 @@ func (o *outage) text() string {
 
 	text := fmt.Sprintf("The database was unavailable from %s to %s. ", formatTime(o.since), formatTime(o.until))
 	switch {
-	case o.waiting > 0: // that measurement is older, so the two overlap
-		text += "At least " + count(max(o.stored, o.waiting), "message was", "messages were") + " spooled. "
-	case o.stored > 0:
-		text += count(o.stored, "message was", "messages were") + " spooled, and stored afterwards. "
+	case o.spooled.Waiting > 0: // that measurement is older, so the two overlap
+		text += "At least " + count(max(o.spooled.Stored, o.spooled.Waiting), "message was", "messages were") + " spooled. "
+	case o.spooled.Stored > 0:
+		text += count(o.spooled.Stored, "message was", "messages were") + " spooled, and stored afterwards. "
 	}
 	return text
 }
 
+// uncounted returns a leftover if requests may have got 503 without being counted. An instance has its counts only in
+// memory until the database is back, and one that starts without the database knows no source.
+func (o *outage) uncounted() []tally.Leftover {
+	hasSpool := o.spooled != Spooled{}
+	if !o.restarted || hasSpool {
+		return nil
+	}
+	return []tally.Leftover{{
+		Text: fmt.Sprintf("The database was unavailable from %s to %s. An instance started meanwhile, so inboxd couldn't "+
+			"count the requests that got 503.", formatTime(o.since), formatTime(o.until)),
+		NeedsResend: true,
+	}}
+}
+
 const countSpooled = `
 SELECT (SELECT coalesce(sum(messages), 0)::bigint FROM spooled_ids WHERE stored_at >= $1),
-       (SELECT coalesce(sum(requests), 0)::bigint FROM spool)`
+       (SELECT coalesce(sum(requests), 0)::bigint FROM spool),
+       EXISTS (SELECT FROM spool WHERE location <> '' AND measured_at >= $1)`
 
 // Spooled implements IncidentStore.
-func (db *DB) Spooled(ctx context.Context, since time.Time) (stored, waiting int64, err error) {
-	err = db.pool.QueryRow(ctx, countSpooled, since).Scan(&stored, &waiting)
-	return stored, waiting, pg.MapError(err)
+func (db *DB) Spooled(ctx context.Context, since time.Time) (s Spooled, err error) {
+	err = db.pool.QueryRow(ctx, countSpooled, since).Scan(&s.Stored, &s.Waiting, &s.InUse)
+	return s, pg.MapError(err)
 }

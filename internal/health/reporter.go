@@ -126,12 +126,13 @@ func (r *Reporter) Report(ctx context.Context) error {
 		return err
 	})
 	r.Note(TaskReport, started, err)
-	if err != nil {
-		return err
-	}
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if err != nil {
+		r.self.StartedOffline = r.self.StartedOffline || r.reported.IsZero()
+		return err
+	}
 	if r.reported.IsZero() {
 		r.notePredecessor(instances)
 	}

@@ -91,16 +91,3 @@ func attribute(t tally.Trouble, own *Incident, explained, recovering bool) attri
 		return toSubject
 	}
 }
-
-// discarded is trouble that is over as soon as it is known, so its Since lets the incident open at once.
-func discarded(d tally.Discard) tally.Trouble {
-	return tally.Trouble{
-		Severity: tally.Warning, Since: d.Last.Add(-patience), Until: d.Last, Affected: d.Total,
-		Kind: "deliveries_discarded", Summary: discardText(d),
-	}
-}
-
-func discardText(d tally.Discard) string {
-	return count(d.Total, "delivery was", "deliveries were") + " discarded, because the handler " + d.Handler +
-		" was deleted. The messages are still stored, and can be replayed to another handler."
-}

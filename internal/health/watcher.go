@@ -24,8 +24,8 @@ type IncidentStore interface {
 	// CanNotify returns an error if a notice couldn't be stored now, or if one has failed at all its handlers.
 	CanNotify(ctx context.Context) error
 	// Spooled counts the messages that were stored from spools since a time, and the requests that still wait there.
-	Spooled(ctx context.Context, since time.Time) (stored, waiting int64, err error)
-	// Quarantined counts the requests that a source has refused in a time, and that are still in the quarantine.
+	Spooled(ctx context.Context, since time.Time) (Spooled, error)
+	// Quarantined counts the requests that a source has refused in a time, by what has become of them.
 	Quarantined(ctx context.Context, source int64, from, to time.Time) (Quarantined, error)
 	Tidy(ctx context.Context) error
 	Expire(ctx context.Context) error

@@ -16,6 +16,7 @@ import (
 	"github.com/inboxd/inboxd/internal/cli/messages"
 	"github.com/inboxd/inboxd/internal/cli/status"
 	"github.com/inboxd/inboxd/internal/lib/shell"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
 // HandlersCommand is `inboxd handlers`.
@@ -286,8 +287,7 @@ func (cmd *handlersDelete) Run(ctx context.Context, c *cli.IO, api *client.Clien
 		discarded = "Unfinished deliveries that are discarded: " + cli.FormatCount(unfinished) + "."
 	}
 	fmt.Fprintf(c.Err, "%s Their messages are kept for at least a week. To send them to a new handler, don't delete "+
-		"their source. Give the handler another name, and run:\n"+
-		"    inboxd replay --handler %s --status DISCARDED --to-handler NEW\n", discarded, cmd.Name)
+		"their source. Give the handler another name, and run:\n    %s\n", discarded, tally.ReplayDiscards(cmd.Name))
 	return nil
 }
 

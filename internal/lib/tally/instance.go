@@ -10,6 +10,8 @@ type Instance struct {
 	Roles     []string  `json:"roles"`
 	Ready     bool      `json:"ready"` // it reaches the database, and isn't shutting down
 
+	StartedOffline bool `json:"started_offline,omitempty"` // its first report has failed
+
 	Faults   Faults          `json:"faults"`
 	Failures []Failure       `json:"failures,omitempty"`
 	Tasks    map[string]Task `json:"tasks,omitempty"` // by name
