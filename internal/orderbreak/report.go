@@ -91,11 +91,14 @@ func markFetched(ctx context.Context, conn pg.Conn, all map[int64]tally.OrderBre
 
 // ToResend returns the messages that restore a handler's order now. It doesn't wait for the leader, but searches and
 // examines by itself, so an operator can run the repair right after a replay.
+//
+// more is true if another repair may have to follow: some messages don't fit, or a fetched one will be sent after newer
+// ones, because a job goes by the numbers.
 func ToResend(
 	ctx context.Context, conn pg.Conn, keys OwnKeys, within *inbox.Reach, handler int64,
-) (messages []int64, err error) {
+) (messages []int64, more bool, err error) {
 	if _, err := sweep(ctx, conn); err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	args := pg.WithReach(within, pgx.StrictNamedArgs{"handler": handler, "most": maxExamined})
 	delete(args, "handlers")
@@ -109,15 +112,16 @@ func ToResend(
 			var fits bool
 			messages, fits = withResent(messages, s.resend)
 			isFull = isFull || !fits
+			more = more || !slices.IsSorted(s.resend)
 		}
 		if isFull {
 			break
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("choose the messages that restore the order: %w", pg.MapError(err))
+		return nil, false, fmt.Errorf("choose the messages that restore the order: %w", pg.MapError(err))
 	}
-	return messages, nil
+	return messages, more || isFull, nil
 }
 
 // withResent adds the messages of one object to a sorted list. It leaves all of them out if the list would get too

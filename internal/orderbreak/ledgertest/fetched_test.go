@@ -155,13 +155,14 @@ func TestRandomGaps(t *testing.T) {
 			}
 
 			// A replay goes by the numbers. If it must repeat a fetched event, a second one sends the newer siblings.
-			for range 2 {
-				app.repair()
+			if _, more := app.repair(); !more {
+				t.Error("the first repair doesn't ask for a second")
 			}
+			app.repair()
 			if stale := app.stale(); len(stale) > 0 {
 				t.Errorf("after two repairs, these objects are stale: %v", stale)
 			}
-			if sent := app.repair(); len(sent) > 0 {
+			if sent, _ := app.repair(); len(sent) > 0 {
 				t.Errorf("a third repair sends %v", sent)
 			}
 		})
@@ -214,15 +215,15 @@ func (a *stateApp) stale() (objects []string) {
 	return objects
 }
 
-func (a *stateApp) repair() []int64 {
+func (a *stateApp) repair() (messages []int64, more bool) {
 	objectOf := func(m *inbox.Message) string { return string(m.Body) }
 	ownKeys := func(int64) func(*inbox.Message) string { return objectOf }
-	messages, err := orderbreak.ToResend(a.t.Context(), a.DB.Pool(), ownKeys, nil, a.HandlerID)
+	messages, more, err := orderbreak.ToResend(a.t.Context(), a.DB.Pool(), ownKeys, nil, a.HandlerID)
 	a.must(nil, err)
 	if len(messages) > 0 {
 		filter := orderbreak.RepairFilter(inbox.Filter{HandlerID: a.HandlerID}, messages)
 		a.RunJob(a.t, a.MustCreateJob(a.t, inbox.Job{Action: inbox.JobReplay, Filter: filter}).ID, 500)
 		a.acceptAll()
 	}
-	return messages
+	return messages, more
 }

@@ -350,9 +350,12 @@ func TestALargeReplay(t *testing.T) {
 	}
 
 	var resent []int64
-	for range 3 {
-		messages, err := orderbreak.ToResend(t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
+	for run := range 3 {
+		messages, more, err := orderbreak.ToResend(t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
 		l.must(nil, err)
+		if more != (run < 2) {
+			t.Errorf("repair %d asks for another: %t", run+1, more)
+		}
 		l.RunJob(t, l.startReplay(messages...), 500)
 		l.acceptAll()
 		resent = append(resent, messages...)
@@ -365,7 +368,7 @@ func TestALargeReplay(t *testing.T) {
 
 // repair runs the finding's command, and returns the messages that it has sent.
 func (l *ledger) repair() []int64 {
-	messages, err := orderbreak.ToResend(l.t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
+	messages, _, err := orderbreak.ToResend(l.t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
 	l.must(nil, err)
 	if len(messages) > 0 {
 		l.RunJob(l.t, l.startReplay(messages...), 500)
@@ -424,7 +427,7 @@ func TestTheRepairDoesntWaitForTheLeader(t *testing.T) {
 	l := newLedger(t)
 	l.retry(l.parkAndOvertake("a"))
 	l.acceptAll()
-	messages, err := orderbreak.ToResend(t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
+	messages, _, err := orderbreak.ToResend(t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
 	if !slices.Equal(messages, []int64{2}) || err != nil {
 		t.Errorf("ToResend = %v, %v, want message 2", messages, err)
 	}
