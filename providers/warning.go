@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
 )
 
 // Warnings explains how a source's messages can be forged or missed, and how to prevent it. It returns the sheet's
@@ -68,15 +69,12 @@ func (s *sheet) repeatWarning(of *spec) []string {
 		"request is then a new message, even a retry or a replay."}
 }
 
-const replayAdvice = "If the source has no path token, add one, so that its URL is secret too. In handlers, rely " +
-	"on signed fields or on the vendor's API."
-
 // allWarnings returns the sheet's warnings, followed by the warnings that its signature implies.
 func (s *spec) allWarnings() []string {
 	warnings := slices.Clone(s.warnings)
 	if s.leavesBodyUnsigned() {
-		warnings = append(warnings, "The signature doesn't protect the body. Anyone who has seen a request can resend it "+
-			"with another body, and so choose the id, the type and the keys. "+replayAdvice)
+		warnings = append(warnings, sheetsetup.BodyUnsigned+" Anyone who has seen a request can resend it "+
+			"with another body, and so choose the id, the type and the keys. "+sheetsetup.ReplayAdvice)
 	}
 	if s.signature.unsigned != nil {
 		warnings = append(warnings, "The vendor sends some types without a signature, so anyone who knows the URL can "+
@@ -98,7 +96,7 @@ func (s *spec) allWarnings() []string {
 	}
 	if len(places) > 0 {
 		warnings = append(warnings, "The signature doesn't cover "+strings.Join(places, ", ")+
-			". Anyone who has seen a request can resend it with other values there. "+replayAdvice)
+			". Anyone who has seen a request can resend it with other values there. "+sheetsetup.ReplayAdvice)
 	}
 	return warnings
 }

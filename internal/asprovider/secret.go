@@ -6,6 +6,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
 )
 
 // A password or token lets its holder send any event. So a handler gets one only after an admin has asked for that, and
@@ -40,7 +41,7 @@ func (b *Builder) Disclosures(h *inbox.Handler, sources ...*inbox.Source) (warni
 	for _, source := range sources {
 		if slices.Contains(h.SecretGrants, grantOf(source)) && b.SendsSecret(source) {
 			warnings = append(warnings, fmt.Sprintf("as_provider sends the handler %s the password or token of the source "+
-				"%s. Anyone who can read the handler's requests can then forge that source's events.", h.Name, source.Name))
+				"%s. %s", h.Name, source.Name, sheetsetup.DisclosureRisk))
 		}
 	}
 	return warnings

@@ -18,6 +18,19 @@ func warnOfConnection(c *cli.IO, made client.Connected) {
 	printWarnings(c, made.Warnings)
 }
 
+// withBriefWarnings returns the response with the warnings that connect prints without --json.
+func withBriefWarnings(made client.Connected) client.Connected {
+	brief := func(warnings []string) (shortened []string) {
+		for _, warning := range warnings {
+			shortened = append(shortened, connect.BriefWarning(warning, made.Source.Access.PathToken))
+		}
+		return shortened
+	}
+	made.Warnings = brief(made.Warnings)
+	made.Source.Warnings = brief(made.Source.Warnings)
+	return made
+}
+
 // showDryRun prints a file for inboxd apply, with the reason for each setting in a comment.
 func (cmd *ConnectCommand) showDryRun(c *cli.IO, made client.Connected) error {
 	warnOfConnection(c, made)
@@ -40,7 +53,7 @@ func (cmd *ConnectCommand) showConnected(c *cli.IO, made client.Connected, secre
 		if made.Summary != nil { // an older server has none
 			fmt.Fprintln(w, strings.ReplaceAll(cli.OneLine(*made.Summary), ". ", ".\n"))
 		}
-		fmt.Fprintln(w, "More in the manual: docs/when-your-app-fails.md\nTo see the settings: inboxd export")
+		fmt.Fprintln(w, "Manual: docs/when-your-app-fails.md\nSettings: inboxd export")
 		if cmd.Source == "" {
 			printSheetWarnings(w, made.Source)
 		}
@@ -64,7 +77,7 @@ func (cmd *ConnectCommand) printCreated(w io.Writer, made client.Connected, secr
 	fmt.Fprintf(w, "Created the source and the handler %s.\n", source.Name)
 	printURLToEnter(w, where, source, secrets)
 	if source.Access.PathToken {
-		fmt.Fprintln(w, "The URL already has a secret part, its path token, which is shown only once.")
+		fmt.Fprintln(w, "Its secret path token is shown only once.")
 	}
 	fmt.Fprintf(w, "%s See: inboxd providers show %s\n\n", strings.ReplaceAll(advice, ". ", ".\n"), source.Provider)
 }

@@ -1,0 +1,45 @@
+package connect
+
+import (
+	"strings"
+
+	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
+)
+
+// This file shortens warnings for the output of inboxd connect. The sheets and the API have their released wording, so
+// it replaces known passages. A warning that has none of them is printed whole, such as one of a later release.
+
+const addressCheck = "If your app checks X-Forwarded-For, see docs/existing-endpoint.md#the-senders-address"
+
+// sheetPassages begin warnings of built-in sheets, whose details are in the manual.
+var sheetPassages = map[string]string{
+	"If your app checks Paddle's address in X-Forwarded-For, let the source check it instead":   addressCheck,
+	"If your app checks YooKassa's address in X-Forwarded-For, let the source check it instead": addressCheck,
+}
+
+// BriefWarning returns what a new user needs of a warning. hasPathToken is true if connect has given the source one.
+func BriefWarning(warning string, hasPathToken bool) string {
+	for passage, brief := range sheetPassages {
+		if strings.HasPrefix(warning, passage) {
+			return brief
+		}
+	}
+	if strings.HasSuffix(warning, sheetsetup.DisclosureRisk) {
+		return "Your app gets the provider's password or token, so anyone who can read its requests can forge events."
+	}
+	if !hasPathToken {
+		return warning
+	}
+
+	if !strings.HasSuffix(warning, sheetsetup.ReplayAdvice) {
+		return strings.Replace(warning, "Give the source a path token (--new-path-token), and", "Keep the URL secret, and", 1)
+	}
+	unsigned := "some values"
+	switch {
+	case strings.HasPrefix(warning, sheetsetup.BodyUnsigned):
+		unsigned = "the body"
+	case strings.Contains(warning, "header:") && !strings.Contains(warning, "body"):
+		unsigned = "some headers"
+	}
+	return "The signature doesn't cover " + unsigned + ", so keep the URL secret. See docs/providers.md#unsigned-parts"
+}
