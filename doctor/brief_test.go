@@ -183,7 +183,7 @@ func TestNoticesKeepTheirCaveats(t *testing.T) {
 		"or delete them": func(_ *inbox.Source, _ *inbox.Handler, v *inbox.Vitals) {
 			v.Counts.Acceptable = map[int64]int64{1: 3}
 		},
-		"or dismiss them if they aren't needed. They can overwrite": func(_ *inbox.Source, _ *inbox.Handler, v *inbox.Vitals) {
+		"if they aren't needed. They can overwrite": func(_ *inbox.Source, _ *inbox.Handler, v *inbox.Vitals) {
 			v.Gaps = map[int64]*inbox.GapState{1: {Missing: inbox.Count{N: 5}, GapRecord: inbox.GapRecord{ProgressedAt: now}}}
 		},
 		"or ignore these types": func(_ *inbox.Source, h *inbox.Handler, v *inbox.Vitals) {

@@ -40,7 +40,7 @@ func TestTheDryRunOfARepairListsItsEvents(t *testing.T) {
 	repair := strings.Fields("replay --handler app --out-of-order --dry-run")
 	stdout, stderr := i.Say(t, 0, repair...)
 	var listed []string
-	for _, word := range strings.Fields(stdout) {
+	for word := range strings.FieldsSeq(stdout) {
 		if strings.HasPrefix(word, "evt_") {
 			listed = append(listed, word)
 		}
