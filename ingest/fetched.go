@@ -28,7 +28,7 @@ func (f *Fetched) Accept(
 	all := &submission{source: source, messages: make([]inbox.Message, len(events))}
 	for i, event := range events {
 		m := newSubmission(source, event.Header, []providers.Item{*event.Item}).messages[0]
-		m.Headers = m.Headers.WithListedAt(event.Time).WithFetched(host, check)
+		m.Headers = m.Headers.WithListed(event.Time, event.Followers).WithFetched(host, check)
 		// The webhook has other bytes than the list. Without a hash, it is a plain duplicate if it still arrives.
 		m.BodyHash = [16]byte{}
 		all.messages[i] = m

@@ -73,6 +73,9 @@ type Event struct {
 	Header http.Header
 	// Ref is set if Item is nil, and EventList.Fetch gets the event with it. It contains no secret and no payload.
 	Ref []byte
+	// Followers are the ids of newer events within the same second, since many lists have no finer times. A gap check
+	// sets them, and the list doesn't.
+	Followers []string
 }
 
 // ErrNoEventList means that a provider's sheet has no section events.

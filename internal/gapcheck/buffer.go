@@ -13,6 +13,9 @@ const eventOverhead = 1 << 10
 
 func sizeOf(e *providers.Event) int {
 	size := eventOverhead + len(e.Ref)
+	for _, id := range e.Followers {
+		size += len(id)
+	}
 	if e.Item != nil {
 		size += len(e.Item.Body)
 	}
@@ -22,12 +25,37 @@ func sizeOf(e *providers.Event) int {
 // eventBuffer collects missing events in order to sort them. It takes only those from earliest up to, but not
 // including, ceiling. A zero bound is open.
 type eventBuffer struct {
-	limit       int
-	newestFirst bool // the list's order, which decides between events with the same time
+	limit int
+	order string // the list's order, which decides between events with the same time; "" if it is unknown
 
 	earliest, ceiling time.Time
 	events            []providers.Event // in the list's order
 	bytes             int
+	second            listedSecond
+}
+
+func (buf *eventBuffer) isNewestFirst() bool { return buf.order == "newest_first" }
+
+// pass must be called for each event of the list in turn, and before add.
+func (buf *eventBuffer) pass(e *providers.Event) {
+	if buf.order == "" {
+		return
+	}
+	if e.Time.Unix() != buf.second.unix {
+		buf.setFollowers()
+		buf.second = listedSecond{unix: e.Time.Unix()}
+	}
+	buf.second.add(e)
+}
+
+// setFollowers completes the events of the current second.
+func (buf *eventBuffer) setFollowers() {
+	for i := len(buf.events) - 1; i >= 0 && buf.events[i].Time.Unix() == buf.second.unix; i-- {
+		e := &buf.events[i]
+		buf.bytes -= sizeOf(e)
+		e.Followers = buf.second.followers(e.ID, buf.isNewestFirst())
+		buf.bytes += sizeOf(e)
+	}
 }
 
 func (buf *eventBuffer) add(e *providers.Event) {
@@ -62,10 +90,11 @@ func (buf *eventBuffer) dropNewer() bool {
 
 // drain removes the events, and yields them in batches, oldest first.
 func (buf *eventBuffer) drain(size int) iter.Seq[[]providers.Event] {
+	buf.setFollowers()
 	events := buf.events
 	buf.events = nil
 	buf.bytes = 0
-	if buf.newestFirst {
+	if buf.isNewestFirst() {
 		slices.Reverse(events)
 	}
 	slices.SortStableFunc(events, func(a, b providers.Event) int { return a.Time.Compare(b.Time) })
@@ -76,5 +105,6 @@ func (buf *eventBuffer) drain(size int) iter.Seq[[]providers.Event] {
 func (buf *eventBuffer) next() bool {
 	buf.earliest = buf.ceiling
 	buf.ceiling = time.Time{}
+	buf.second = listedSecond{}
 	return !buf.earliest.IsZero()
 }

@@ -86,7 +86,7 @@ func (c *check) compareAll(ctx context.Context) error {
 // compare reads one slice. If its missing events don't fit in memory and it can't be halved, compare stores the oldest
 // and reads the rest again.
 func (c *check) compare(ctx context.Context, s *slice) error {
-	buffer := &eventBuffer{limit: c.cfg.BufferBytes, newestFirst: c.facts.Order == "newest_first"}
+	buffer := &eventBuffer{limit: c.cfg.BufferBytes, order: c.facts.Order}
 	for {
 		if err := c.read(ctx, s, buffer); err != nil {
 			return err
@@ -159,8 +159,17 @@ func (c *check) collect(ctx context.Context, s *slice, buffer *eventBuffer, batc
 	if err != nil {
 		return err
 	}
+	isUnknown := make([]bool, len(batch))
 	for _, u := range unknown {
-		event := &batch[u.Index]
+		isUnknown[u.Index] = true
+	}
+
+	for i := range batch {
+		event := &batch[i]
+		buffer.pass(event)
+		if !isUnknown[i] {
+			continue
+		}
 		if event.Item != nil && !c.wants(event.ID, event.Item.MessageType) {
 			if !again {
 				c.ignore(s, event, event.Item.MessageType)

@@ -15,7 +15,7 @@ const (
 	// ofKey has the messages n with the key of the message m. Its callers give a range on (ordering_key, id), so that
 	// only the index of ordering keys provides the order. A message without a tenant may be any tenant's.
 	ofKey = `
-        SELECT id, received_at, event_time, message_type, ` + fetchedHeaders + ` FROM inbox_message AS n
+        SELECT id, message_id, received_at, event_time, message_type, ` + fetchedHeaders + ` FROM inbox_message AS n
         WHERE n.source_id + 0 = m.source_id AND (nullif(n.tenant, '') <> nullif(m.tenant, '')) IS NOT TRUE AND `
 	afterM = `(n.ordering_key, n.id) > (m.ordering_key, m.id) AND n.ordering_key <= m.ordering_key`
 
@@ -26,7 +26,7 @@ const (
 	isAcceptance = `result = 'DONE' AND claim_token IS NOT NULL`
 
 	readNeighbours = `
-SELECT n.id, o.handler_id, n.event_time, n.received_at, n.fetched_headers, o.finished_at
+SELECT n.id, n.message_id, o.handler_id, n.event_time, n.received_at, n.fetched_headers, o.finished_at
 FROM (SELECT * FROM inbox_message WHERE id = @id AND received_at = @received_at) AS m
 CROSS JOIN LATERAL (
     (` + ofKey + afterM + ` ORDER BY n.ordering_key, n.id LIMIT 200)
@@ -51,9 +51,8 @@ func Explain(ctx context.Context, conn pg.Conn, t *inbox.Timeline) error {
 		"id": t.Message.ID, "received_at": t.Message.ReceivedAt, "slack": pg.LedgerSlack,
 	})
 	all, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (a acceptance, err error) {
-		var fetched []byte
-		err = row.Scan(&a.Message, &a.Handler, pg.Nullable(&a.EventTime), &a.ReceivedAt, &fetched, &a.At)
-		a.setFetched(fetched)
+		err = row.Scan(&a.Message, &a.MessageID, &a.Handler, pg.Nullable(&a.EventTime), &a.ReceivedAt,
+			(*[]byte)(&a.Fetched), &a.At)
 		return a, err
 	})
 	if err != nil {

@@ -67,6 +67,35 @@ func TestAFetchedEvent(t *testing.T) {
 	}
 }
 
+// The fetched event is the second of three within one second, and the provider's times have no fractions.
+func TestAFetchedEventWithinOneSecond(t *testing.T) {
+	t.Parallel()
+	second := storetest.Hour(1)
+	for name, eventTime := range map[string]time.Time{"with event times": second, "without event times": {}} {
+		t.Run(name, func(t *testing.T) {
+			l := newLedger(t)
+			arrived := []inbox.Message{l.Ordered("older", "a"), l.Ordered("newer", "a")}
+			for i := range arrived {
+				arrived[i].EventTime = eventTime
+				arrived[i].ReceivedAt = second.Add(time.Duration(i+1) * 300 * time.Millisecond)
+				arrived[i].Headers = arrived[i].Headers.WithSpooled(0)
+			}
+			l.MustInsert(t, arrived...)
+			l.acceptAll()
+
+			fetched := l.Ordered("fetched", "a")
+			fetched.EventTime = eventTime
+			fetched.Headers = fetched.Headers.WithListed(second, []string{"of another key", "newer"})
+			l.fetch(fetched)
+			l.acceptAll()
+
+			l.want("incident [2]")
+			l.repair()
+			l.wantNoSuspect()
+		})
+	}
+}
+
 func TestALateWebhookBesideAGapCheckIsNoBreak(t *testing.T) {
 	l := newLedger(t)
 	l.fetch(l.event("b", 1))
@@ -79,7 +108,7 @@ func TestTheTimelineOfAFetchedEventWithoutATime(t *testing.T) {
 	l := newLedger(t)
 	l.deliver("a")
 	fetched := l.Ordered("fetched", "a")
-	fetched.Headers = fetched.Headers.WithListedAt(storetest.Hour(1))
+	fetched.Headers = fetched.Headers.WithListed(storetest.Hour(1), nil)
 	l.fetch(fetched)
 	l.acceptAll()
 
@@ -138,7 +167,7 @@ func TestRandomGaps(t *testing.T) {
 						arrived = append(arrived, m)
 						continue
 					}
-					m.Headers = m.Headers.WithListedAt(storetest.Hour(hour))
+					m.Headers = m.Headers.WithListed(storetest.Hour(hour), nil)
 					lost = append(lost, m)
 				}
 			}
