@@ -160,6 +160,8 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 		switch times := spooledTimes(batch); {
 		case times != nil:
 			stored, err = db.insertSpooled(ctx, db.on(conn), params, batch, times)
+		case slices.ContainsFunc(batch, isFetched):
+			stored, err = db.insertFetched(ctx, db.on(conn), params, batch)
 		case len(params.objects) > 0 || len(params.versionCopies) > 0 || slices.ContainsFunc(batch, hasStopped):
 			err = pgx.BeginFunc(ctx, db.on(conn), func(tx pgx.Tx) (err error) {
 				stored, err = db.insertInLanes(ctx, tx, params, batch)

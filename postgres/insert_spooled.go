@@ -61,7 +61,7 @@ func (db *DB) insertSpooled(
 		if stored, err = db.insertInLanes(ctx, tx, p, batch); err != nil {
 			return err
 		}
-		if err := db.deliveries.SpaceSpooled(ctx, tx, batch, stored); err != nil {
+		if err := db.deliveries.SpaceLate(ctx, tx, batch, stored); err != nil {
 			return err
 		}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/orderbreak"
 )
 
 // Store is the database interface that Runner uses.
@@ -223,8 +224,11 @@ func (j *Runner) done(job *inbox.Job, page inbox.JobPage, moved int) {
 	}
 }
 
-func makesWork(action inbox.JobAction) bool {
-	return action == inbox.JobRetry || action == inbox.JobReplay
+// needsRoom reports whether a job waits for room at its handlers. The repair of an order doesn't. It is small, and the
+// messages of a key are spaced only if they wait in their lane together.
+func needsRoom(job *inbox.Job) bool {
+	makesWork := job.Action == inbox.JobRetry || job.Action == inbox.JobReplay
+	return makesWork && !orderbreak.IsRepair(job)
 }
 
 // fitting returns how many of the selected messages go into the next page. The page is limited to one second's worth
@@ -235,7 +239,7 @@ func (j *Runner) fitting(ctx context.Context, job *inbox.Job, work *jobWork) (in
 		most = min(most, job.Pace)
 	}
 	room := make(map[int64]int)
-	if makesWork(job.Action) {
+	if needsRoom(job) {
 		var handlers []int64
 		for _, m := range work.Messages {
 			for _, item := range m.Items {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/jobs"
+	"github.com/inboxd/inboxd/internal/orderbreak"
 )
 
 // jobFake is a database with one job. Each message has one delivery, and the handlers alternate.
@@ -300,5 +301,17 @@ func TestJobsEndWithTheirContext(t *testing.T) {
 	cancel()
 	if err := r.Run(ctx); err != nil {
 		t.Errorf("Run = %v", err)
+	}
+}
+
+func TestARepairAddsItsMessagesTogether(t *testing.T) {
+	f := newJobFake(20)
+	f.job.Action = inbox.JobReplay
+	f.job.Filter = orderbreak.RepairFilter(inbox.Filter{}, upTo(20))
+	f.room[1] = 3
+	r, _ := newTestJobs(f, yes)
+	_, _ = r.turn(t.Context())
+	if !slices.Equal(f.pages, []int{20}) {
+		t.Errorf("pages of %v, want one of 20", f.pages)
 	}
 }

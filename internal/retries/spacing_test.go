@@ -68,6 +68,20 @@ func TestSpacingOfAQuietKey(t *testing.T) {
 	}
 }
 
+// The handler's delay has passed since the last event, which doesn't make the key quiet.
+func TestADelayIsNoQuietTime(t *testing.T) {
+	t.Parallel()
+	h := &inbox.Handler{PassRejected: true, Delay: 10 * time.Second}
+	for quietFor, want := range map[time.Duration]time.Duration{11 * time.Second: 0, 16 * time.Second: time.Second} {
+		r := &inbox.Result{
+			Claim: inbox.Claim{OrderingKey: "a", ReceivedAt: epoch}, Verdict: inbox.VerdictDone, Ended: epoch.Add(quietFor),
+		}
+		if got := retries.Spacing(h, r, retries.Successor{ReceivedAt: epoch, QuietFor: quietFor}); got != want {
+			t.Errorf("after %s, Spacing = %s, want %s", quietFor, got, want)
+		}
+	}
+}
+
 func TestSpacingAfterSpool(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/browse"
 	"github.com/inboxd/inboxd/internal/retries"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
@@ -33,7 +34,8 @@ func newSpoolingApp(t *testing.T) *passingApp {
 // TestASpooledMessageWaitsForTheNext: the next message of its key may be in a later transaction.
 func TestASpooledMessageWaitsForTheNext(t *testing.T) {
 	t.Parallel()
-	for name, clockAhead := range map[string]time.Duration{"the same clock": 0, "a clock that is ahead": 30 * time.Minute} {
+	clocks := map[string]time.Duration{"the same clock": 0, "a clock that is ahead": 30 * time.Minute}
+	for name, clockAhead := range clocks {
 		t.Run(name, func(t *testing.T) {
 			a := newSpoolingApp(t)
 			if got := a.takeIn("a1", clockAhead); got != retries.MaxSpacing || a.Value(t, spacedEarly) > 0 {
@@ -77,5 +79,24 @@ func TestTheSpoolHoldsUpNoStrictHandler(t *testing.T) {
 	a.refresh()
 	if got := a.takeIn("a1", 0); got != 0 || len(a.MustClaim(t, 1)) != 1 {
 		t.Errorf("the lane waits for %s", got)
+	}
+}
+
+// Fetched messages arrive together. They are spaced only if their key has become quiet before the first is sent.
+func TestFetchedMessagesWaitUntilTheirKeyIsQuiet(t *testing.T) {
+	a := newPassingApp(t)
+	batch := []inbox.Message{a.Ordered("a1", "a"), a.Ordered("a2", "a")}
+	for i := range batch {
+		batch[i].Headers = batch[i].Headers.WithFetched("api.example", 1)
+	}
+	a.MustInsert(t, batch...)
+
+	waited := time.Duration(a.Value(t, `
+SELECT (extract(epoch FROM next_retry_time - received_at) * 1e9)::bigint FROM delivery WHERE status = 'PENDING'`))
+	first := &inbox.Result{Claim: inbox.Claim{OrderingKey: "a"}, Verdict: inbox.VerdictDone}
+	first.Ended = first.ReceivedAt.Add(waited)
+	got := retries.Spacing(&inbox.Handler{PassRejected: true}, first, retries.Successor{QuietFor: waited})
+	if got != time.Second {
+		t.Errorf("the first message waits for %s, and the second then for %s, want 1s", waited, got)
 	}
 }

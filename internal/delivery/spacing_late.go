@@ -11,10 +11,10 @@ import (
 	"github.com/inboxd/inboxd/internal/retries"
 )
 
-// spaceSpooled spaces the lanes in which a new delivery is the head, or directly follows it. The latter is needed
+// spaceLate spaces the lanes in which a new delivery is the head, or directly follows it. The latter is needed
 // because readSuccessors may just have missed that delivery. It can't miss one that is further back, since the lane is
 // locked. A lane with a longer backlog therefore goes on, however many messages the spool adds to it.
-const spaceSpooled = `
+const spaceLate = `
 WITH due AS MATERIALIZED (
     SELECT l.handler_id, l.source_id, l.ordering_key, greatest(l.spaced_until, now() + g.spacing) AS spaced_until
     FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[]),
@@ -35,9 +35,18 @@ UPDATE delivery AS d SET next_retry_time = greatest(d.next_retry_time, l.spaced_
 FROM spaced AS l
 WHERE d.id = ANY (ARRAY [l.head]) AND d.handler_id = l.handler_id AND d.status || '' = 'PENDING'`
 
-// SpaceSpooled applies retries.SpacingAfterSpool to a batch that the transaction has inserted. Its lanes must be
-// locked, and have advanced.
-func (s *Store) SpaceSpooled(ctx context.Context, tx pgx.Tx, batch []inbox.Message, stored []inbox.Stored) error {
+// spacingBefore returns how long a lane waits when it gets a message from the spool or from a gap check.
+func spacingBefore(h *inbox.Handler, m *inbox.Message) time.Duration {
+	if host, _ := m.Headers.Fetched(); host != "" {
+		return retries.SpacingAfterFetch(h)
+	}
+	spooledFor, _ := m.Headers.Spooled()
+	return retries.SpacingAfterSpool(h, spooledFor)
+}
+
+// SpaceLate applies spacingBefore to a batch that the transaction has inserted. Its lanes must be locked, and have
+// advanced.
+func (s *Store) SpaceLate(ctx context.Context, tx pgx.Tx, batch []inbox.Message, stored []inbox.Stored) error {
 	var (
 		lanes    []inbox.Lane
 		ids      []int64
@@ -48,9 +57,8 @@ func (s *Store) SpaceSpooled(ctx context.Context, tx pgx.Tx, batch []inbox.Messa
 		if stored[i].Duplicate || stored[i].DupOf != 0 {
 			continue
 		}
-		spooledFor, _ := batch[i].Headers.Spooled()
 		for _, lane := range s.LanesOf(batch[i : i+1]) {
-			spacing := retries.SpacingAfterSpool(s.Snapshot().Handler(lane.HandlerID), spooledFor)
+			spacing := spacingBefore(s.Snapshot().Handler(lane.HandlerID), &batch[i])
 			if spacing > 0 && !seen[lane] {
 				seen[lane] = true
 				lanes = append(lanes, lane)
@@ -66,5 +74,5 @@ func (s *Store) SpaceSpooled(ctx context.Context, tx pgx.Tx, batch []inbox.Messa
 	args := pg.LaneArgs(lanes)
 	args["ids"] = ids
 	args["spacings"] = spacings
-	return pg.KeepPlans(ctx, tx, func(b *pgx.Batch) { b.Queue(spaceSpooled, args) })
+	return pg.KeepPlans(ctx, tx, func(b *pgx.Batch) { b.Queue(spaceLate, args) })
 }
