@@ -1,7 +1,7 @@
 // The actions of findings: the API names the request, and a button sends it and shows the result.
 import { type JSX, useState } from 'view'
 import { type ApiError, type Schemas, send } from './api'
-import { withEvents } from './finding-text'
+import { withTimes } from './finding-text'
 import { useWithHost } from './handler-host'
 import { FollowJob } from './job-progress'
 import { ActionDialog } from './lib/action-dialog'
@@ -151,7 +151,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
       {job && !repairsOrder ? <ReplayNotes to={recipientsOf(p)} retry={retry} /> : null}
       {finding === undefined || isRetry(a) ? null : (
         <p class="hint">
-          {withEvents(finding.problem)} {withEvents(finding.effect)}
+          {withTimes(finding.problem)} {withTimes(finding.effect)}
         </p>
       )}
       <Command text={a.command} />
