@@ -27,5 +27,13 @@ const words: Record<string, string> = {
 
 export const reasonLabel = (reason: string): string => words[reason] ?? reason
 
+// reasonInBrief words a finding's reason. A finding also counts requests that never reach the quarantine. Most of their
+// reasons have no label, and too_large then also means the body limit.
+export function reasonInBrief(reason: string): string {
+  const hasLabel = Object.hasOwn(words, reason) && reason !== 'too_large'
+  const label = hasLabel ? words[reason]! : reason.replaceAll('_', ' ')
+  return label.charAt(0).toLowerCase() + label.slice(1)
+}
+
 // secretReasons are the refusal reasons that a different secret can fix.
 export const secretReasons = ['signature_mismatch', 'unknown_key']
