@@ -1,6 +1,7 @@
 // Turns findings and open incidents into a list of things to do, the most urgent first.
 import type { Schemas } from './api'
 import { needsAttention } from './finding-kinds'
+import { secretReasons } from './refusal-reasons'
 
 type Finding = Schemas['Finding']
 type Incident = Schemas['Incident']
@@ -24,6 +25,8 @@ export const subjectOf = (s: Subject): string =>
 // mainAction returns the action that fixes a finding. A ping fixes nothing, so it is the last choice. An alternative
 // such as "This is intended" isn't among the commands, and is never chosen: the operator should read the explanation.
 export function mainAction(f: Finding): Action | undefined {
+  if (needsSecret(f)) return undefined // verifying again can't work yet
+
   const steps = f.actions?.filter(a => f.commands.includes(a.command)) ?? []
   return steps.find(a => a.operation !== 'PingHandler') ?? steps[0]
 }
@@ -31,7 +34,14 @@ export function mainAction(f: Finding): Action | undefined {
 export const needsHandler = (f: Finding): boolean =>
   f.source !== undefined && f.commands[0]?.startsWith('inboxd handlers create ') === true
 
+// needsSecret reports whether a source refuses requests until it gets another secret. The reason alone doesn't show
+// that, because some sources verify with keys that they fetch from their provider.
+export const needsSecret = (f: Finding): boolean =>
+  secretReasons.includes(f.cause ?? '') && f.commands.some(c => c.startsWith('inboxd sources secrets add '))
+
 function keyOf(f: Finding): string {
+  if (needsSecret(f)) return `${subjectOf(f)} secret`
+
   const step = mainAction(f)?.command ?? (needsHandler(f) ? f.commands[0] : f.kind)
   return `${subjectOf(f)} ${step}`
 }

@@ -7,6 +7,7 @@ import { type Kept, levelOf, type Row, rowsOf } from './finding-rows'
 import { hostIn } from './handler-host'
 import { count, plural } from './lib/format'
 import type { Me } from './signin'
+import { ReplaceSecret } from './source-secrets'
 
 type Action = Schemas['FindingAction']
 type Acted = Kept & { results: Record<string, JSX.Element> }
@@ -26,12 +27,16 @@ interface Props {
 
 const pageSize = 50
 
+// Only the gap check can prove that refused requests are the provider's.
+const mayBeStranger = 'The sender may be a stranger. Replace the secret only if the provider shows failed webhooks.'
+
 export function Findings(props: Props): JSX.Element {
   const { items, me, changed, incidents = [], handlers, own = false, expanded = false, ownJobs, none = null } = props
   const [acted, setActed] = useState<Record<string, Acted>>({})
   const [notesShown, setNotesShown] = useState(false)
   const [most, setMost] = useState(props.foldsNotes ? pageSize : 10)
   const [asked, setAsked] = useState<Run>()
+  const [refusing, setRefusing] = useState<Schemas['Finding']>()
 
   const rows = rowsOf(items, incidents, acted)
   const folds = (row: Row) => props.foldsNotes === true && levelOf(row) === 'note' && !(row.key in acted)
@@ -75,6 +80,7 @@ export function Findings(props: Props): JSX.Element {
               button={(action, main) => button(row, place, action, main)}
               results={acted[row.key]?.results}
               dismiss={() => setActed(({ [row.key]: _, ...others }) => others)}
+              replaceSecret={setRefusing}
             />
           ))}
         </ul>
@@ -93,6 +99,15 @@ export function Findings(props: Props): JSX.Element {
         </p>
       ) : null}
       {asked === undefined ? null : <Confirm run={asked} close={() => setAsked(undefined)} />}
+      {refusing?.source === undefined ? null : (
+        <ReplaceSecret
+          source={refusing.source}
+          wrong={refusing.severity === 'error'}
+          close={() => setRefusing(undefined)}
+          done={changed}
+          caveat={refusing.kind === 'gap_refused' ? undefined : mayBeStranger}
+        />
+      )}
     </>
   )
 }

@@ -14,12 +14,14 @@ const signsBacklog =
 
 interface ReplaceProps {
   source: string
+  wrong?: boolean
+  caveat?: string | undefined
   close: () => void
   done: () => void
 }
 
 // ReplaceSecret replaces a source's secret. If the old secret was wrong, the overlap defaults to none.
-export function ReplaceSecret({ source, wrong = false, close, done }: ReplaceProps & { wrong?: boolean }): JSX.Element {
+export function ReplaceSecret({ source, wrong = false, caveat, close, done }: ReplaceProps): JSX.Element {
   const about = useGet('/sources/{name}', { path: { name: source } })
   const long = isLong(useProvider(about.data?.provider), about.data?.variant)
   const secrets = useGet('/sources/{name}/secrets', { path: { name: source } })
@@ -40,6 +42,7 @@ export function ReplaceSecret({ source, wrong = false, close, done }: ReplacePro
       }}
     >
       <p>The new secret is valid on every instance within a second. {signsBacklog}</p>
+      {caveat === undefined ? null : <p class="notice">{caveat}</p>}
       <Warnings items={ending > 1 ? [warning] : []} />
       <Field label="New secret" hint="as the provider shows it">
         <SecretField long={long} />

@@ -2,6 +2,7 @@
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
 import { DeleteSection } from './delete'
+import { needsSecret } from './finding-rows'
 import { Findings } from './findings'
 import { subscribes } from './handlers'
 import { Health } from './health'
@@ -34,6 +35,8 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
   const takers = handlers.data?.items.filter(h => subscribes(h, name)).map(h => h.name) ?? []
   const requests = s.provider !== 'outbox' && s.queue === ''
   const vendor = provider?.facts.vendor ?? s.provider
+  const findings = s.health?.findings ?? []
+  const rowOffersSecret = findings.some(needsSecret)
   const settings = (
     <>
       <div class="halves">
@@ -74,7 +77,7 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
         <p>{capital(vendor)}</p>
         <Health of={source.current?.health} />
         <span class="gap" />
-        {me.may('admin') && secretReasons.includes(s.refusing?.refused_for ?? '') ? (
+        {me.may('admin') && !rowOffersSecret && secretReasons.includes(s.refusing?.refused_for ?? '') ? (
           <DialogButton
             label="Replace the secret"
             dialog={close => <ReplaceSecret source={name} wrong close={close} done={source.reload} />}
@@ -89,7 +92,7 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
       </header>
       <ErrorBox error={source.error} />
       {tested === undefined ? null : <Tested of={tested} />}
-      <Findings items={s.health?.findings ?? []} me={me} changed={source.reload} own />
+      <Findings items={findings} me={me} changed={source.reload} own />
       <Warnings items={s.warnings} />
       <Tabs
         query={query}
