@@ -1,18 +1,12 @@
 // The actions of findings: the API names the request, and a button sends it and shows the result.
 import { type JSX, useState } from 'view'
 import { type ApiError, type Schemas, send } from './api'
-import { withTimes } from './finding-text'
-import { useWithHost } from './handler-host'
 import { FollowJob } from './job-progress'
-import { ActionDialog } from './lib/action-dialog'
 import { answerText } from './lib/answer'
-import { Command } from './lib/copy'
 import { count, sentence, shortDuration, tallied } from './lib/format'
-import { useGet, useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { Mark } from './lib/status'
 import { reasonLabel } from './refusal-reasons'
-import { ReplayNotes, recipientsOf } from './replay-notes'
 import type { Me } from './signin'
 
 type Action = Schemas['FindingAction']
@@ -23,7 +17,7 @@ export const allowed = (a: Action, me: Me): boolean => me.may(operating.includes
 
 export const isRetry = (a: Action): boolean => a.operation === 'CreateJob' && a.body?.['action'] === 'retry'
 
-const request = <T,>(a: Action, more?: object) =>
+export const request = <T,>(a: Action, more?: object) =>
   send(a.method.toLowerCase(), a.path, { body: more ? { ...a.body, ...more } : a.body }) as Promise<T>
 
 function pinged(p: Schemas['Ping']): JSX.Element {
@@ -65,7 +59,7 @@ const results: Record<string, string> = {
 }
 
 // perform sends the action and shows its result. A long action shows its progress first.
-async function perform(a: Action, reason: string, show: (result: JSX.Element) => void, changed: () => void) {
+export async function perform(a: Action, reason: string, show: (result: JSX.Element) => void, changed: () => void) {
   switch (a.operation) {
     case 'PingHandler':
       return show(pinged(await request(a)))
@@ -95,7 +89,7 @@ export interface Run {
   action: Action
   subject: string
   atHandler: boolean
-  finding: Schemas['Finding'] | undefined // the operator may not have opened its explanation
+  findings: Array<Schemas['Finding']> // those that offer the action; the operator may not have read them
   show: (result: JSX.Element) => void
   changed: () => void
 }
@@ -106,7 +100,7 @@ interface ButtonProps {
   primary: boolean
 }
 
-// ActionButton asks before anything but a ping. Its row doesn't show the cause, and may have moved under the pointer.
+// ActionButton asks before anything but a ping. Its row doesn't show the caveats, and may have moved under the pointer.
 export function ActionButton({ run, confirm, primary }: ButtonProps): JSX.Element {
   const { action: a, show, changed } = run
   const [busy, setBusy] = useState(false)
@@ -123,45 +117,4 @@ export function ActionButton({ run, confirm, primary }: ButtonProps): JSX.Elemen
       {a.label}
     </button>
   )
-}
-
-// Confirm asks before an action. It shows the finding, and the number of deliveries that a job would send.
-export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.Element {
-  const { action: a, subject, atHandler, finding, show, changed } = run
-  const withHost = useWithHost()
-  const job = a.operation === 'CreateJob'
-  const plan = useLoad(async () => (job ? await request<Schemas['JobPlan']>(a, { dry_run: true }) : undefined), '')
-  const p = plan.data
-  const body = job ? (a.body as Schemas['NewJob']) : undefined
-  const repairsOrder = body?.filter.out_of_order === true
-  const retry = body?.action === 'retry' ? body.filter : undefined
-  const n =
-    p && `${count({ count: p.deliveries, at_least: p.at_least })} ${p.deliveries === 1 ? 'delivery' : 'deliveries'}`
-  return (
-    <ActionDialog
-      title={`${a.label} at ${atHandler ? withHost(subject) : subject}?`}
-      act={a.label}
-      why={job}
-      close={close}
-      onAct={reason => perform(a, reason, show, changed).then(changed)}
-    >
-      <ErrorBox error={plan.error} />
-      {job && plan.error === undefined ? <p>{n ? `This sends ${n} now, oldest first.` : 'Counting…'}</p> : null}
-      {job && atHandler ? <Following handler={subject} /> : null}
-      {job && !repairsOrder ? <ReplayNotes to={recipientsOf(p)} retry={retry} /> : null}
-      {finding === undefined || isRetry(a) ? null : (
-        <p class="hint">
-          {withTimes(finding.problem)} {withTimes(finding.effect)}
-        </p>
-      )}
-      <Command text={a.command} />
-    </ActionDialog>
-  )
-}
-
-// Following explains why a retry counts fewer deliveries than the handler's incident affects.
-export function Following({ handler }: { handler: string }): JSX.Element | null {
-  const backlog = useGet('/stats', { query: { only_handler: handler, top: 1 } }).data?.handlers[0]?.backlog
-  const n = backlog === undefined ? 0 : backlog.pending.count + backlog.waiting.count
-  return n === 0 ? null : <p>Waiting for their turn, and sent without a retry: {count(n)} more.</p>
 }

@@ -1,6 +1,7 @@
 // The API's findings as a list of things to do, with the results of the buttons that were pressed.
 import { type JSX, useState } from 'view'
-import { ActionButton, Confirm, isRetry, type Run } from './actions'
+import { Confirm } from './action-confirm'
+import { ActionButton, isRetry, type Run } from './actions'
 import type { Schemas } from './api'
 import { FindingRow } from './finding-row'
 import { type Kept, levelOf, type Row, rowsOf } from './finding-rows'
@@ -54,7 +55,7 @@ export function Findings(props: Props): JSX.Element {
       action,
       subject: subject.handler ?? subject.source ?? 'inboxd',
       atHandler: subject.handler !== undefined,
-      finding: findings.find(f => f.actions?.includes(action)),
+      findings: findings.filter(f => f.actions?.some(a => a.command === action.command)),
       show: ownJobs !== undefined && action.operation === 'CreateJob' ? () => {} : show,
       changed
     }

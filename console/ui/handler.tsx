@@ -47,6 +47,7 @@ export function HandlerPage({ name, query, me }: { name: string; query: URLSearc
   const unresolved = Boolean(s?.backlog.failed.count) || parked.length > 0
   const findings = h.health?.findings ?? []
   const offersRetry = findings.map(mainAction).some(a => a !== undefined && isRetry(a))
+  const aboutFailures = findings.filter(f => f.cause !== undefined || f.actions?.some(isRetry))
   const retry = () => setAsk(['retry', { handler: name, failed: true }])
 
   const activity = (
@@ -99,7 +100,15 @@ export function HandlerPage({ name, query, me }: { name: string; query: URLSearc
         activity={activity}
         settings={<SettingsTab handler={h} stats={s} me={me} done={handler.reload} />}
       />
-      {ask && <JobDialog action={ask[0]} filter={ask[1]} close={() => setAsk(undefined)} done={changed} />}
+      {ask && (
+        <JobDialog
+          action={ask[0]}
+          filter={ask[1]}
+          findings={ask[0] === 'retry' ? aboutFailures : []}
+          close={() => setAsk(undefined)}
+          done={changed}
+        />
+      )}
     </>
   )
 }

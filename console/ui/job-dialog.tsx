@@ -1,7 +1,9 @@
 // The dialog that retries, discards or marks many deliveries.
 import { type JSX, useEffect, useState } from 'view'
-import { Following } from './actions'
+import { Following } from './action-confirm'
+import { fixBeforeRetry } from './action-texts'
 import { type ApiError, call, type Schemas } from './api'
+import { FindingDetails } from './finding-details'
 import { useWithHost } from './handler-host'
 import { commandOf } from './job-text'
 import { ActionDialog } from './lib/action-dialog'
@@ -21,11 +23,13 @@ const explanations = {
 export function JobDialog({
   action,
   filter,
+  findings = [],
   close,
   done
 }: {
   action: 'retry' | 'done' | 'discard'
   filter: Filter
+  findings?: Array<Schemas['Finding']> // those that advise the job
   close: () => void
   done: () => void
 }): JSX.Element {
@@ -64,7 +68,13 @@ export function JobDialog({
       ) : (
         <PlanTable plan={plan} />
       )}
-      {action === 'retry' ? <ReplayNotes to={recipientsOf(plan)} retry={filter} /> : null}
+      {action === 'retry' ? (
+        <div class="caveats">
+          <p>{fixBeforeRetry}</p>
+          <ReplayNotes to={recipientsOf(plan)} retry={filter} />
+        </div>
+      ) : null}
+      {findings.length === 0 ? null : <FindingDetails of={findings} />}
       {action === 'retry' ? <PaceField pace={pace} set={setPace} deliveries={plan?.deliveries ?? 0} /> : null}
       <Command text={commandOf({ action, filter, pace })} />
     </ActionDialog>

@@ -1,5 +1,6 @@
 // Verifying refused requests again, and accepting them.
 import { type JSX, useState } from 'view'
+import { mayOverwrite } from './action-texts'
 import { type ApiError, call, type Schemas } from './api'
 import { ActionDialog } from './lib/action-dialog'
 import { count, plural, tallied } from './lib/format'
@@ -92,6 +93,9 @@ export function Recheck({ filter, done }: { filter: Schemas['QuarantineFilter'];
             They leave the quarantine, are stored with their original time of receipt, and go to the current
             subscribers.{rest.length === 0 ? '' : ` These requests stay: ${rest.join(', ')}.`}
           </p>
+          <div class="caveats">
+            <p>{mayOverwrite}</p>
+          </div>
         </ActionDialog>
       ) : null}
     </>

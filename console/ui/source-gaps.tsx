@@ -228,6 +228,7 @@ function NewCheck({ source, close, done }: DialogProps): JSX.Element {
           <SelectOptions of={modes} />
         </select>
       </label>
+      <p class="hint">Events that you take in are old, so they can overwrite newer states in your app.</p>
     </ActionDialog>
   )
 }

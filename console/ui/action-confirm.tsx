@@ -1,0 +1,60 @@
+// The dialog that asks before the action of a finding.
+import type { JSX } from 'view'
+import { textOf } from './action-texts'
+import { perform, type Run, request } from './actions'
+import type { Schemas } from './api'
+import { FindingDetails } from './finding-details'
+import { useWithHost } from './handler-host'
+import { ActionDialog } from './lib/action-dialog'
+import { Command } from './lib/copy'
+import { count, plural } from './lib/format'
+import { useGet, useLoad } from './lib/load'
+import { ErrorBox } from './lib/page'
+import { ReplayNotes, recipientsOf } from './replay-notes'
+
+const sends = (p: Schemas['JobPlan']): string =>
+  `This sends ${plural({ count: p.deliveries, at_least: p.at_least }, 'delivery')} now, oldest first.`
+
+// Confirm says what will happen, and then the caveats. If it has no sentences for the action, it unfolds the API's.
+export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.Element {
+  const { action: a, subject, atHandler, findings, show, changed } = run
+  const withHost = useWithHost()
+  const job = a.operation === 'CreateJob' ? (a.body as Schemas['NewJob']) : undefined
+  const repairsOrder = job?.filter.out_of_order === true
+  const retry = job?.action === 'retry' ? job.filter : undefined
+  const plan = useLoad(async () => job && (await request<Schemas['JobPlan']>(a, { dry_run: true })), '')
+
+  const texts = findings.map(f => textOf(a, f))
+  const does = texts[0]?.does
+  const caveats = new Set(texts.flatMap(text => text?.caveats ?? []))
+  return (
+    <ActionDialog
+      title={`${a.label} at ${atHandler ? withHost(subject) : subject}?`}
+      act={a.label}
+      why={job !== undefined}
+      close={close}
+      onAct={reason => perform(a, reason, show, changed).then(changed)}
+    >
+      <ErrorBox error={plan.error} />
+      {does === undefined ? null : <p>{does}</p>}
+      {job && plan.error === undefined ? <p>{plan.data ? sends(plan.data) : 'Counting…'}</p> : null}
+      {retry && atHandler ? <Following handler={subject} /> : null}
+      <div class="caveats">
+        {[...caveats].map(text => (
+          <p key={text}>{text}</p>
+        ))}
+        {job && !repairsOrder ? <ReplayNotes to={recipientsOf(plan.data)} retry={retry} /> : null}
+      </div>
+      <FindingDetails of={findings} open={texts.includes(undefined)}>
+        <Command text={a.command} />
+      </FindingDetails>
+    </ActionDialog>
+  )
+}
+
+// Following explains why a retry counts fewer deliveries than the handler's incident affects.
+export function Following({ handler }: { handler: string }): JSX.Element | null {
+  const backlog = useGet('/stats', { query: { only_handler: handler, top: 1 } }).data?.handlers[0]?.backlog
+  const n = backlog === undefined ? 0 : backlog.pending.count + backlog.waiting.count
+  return n === 0 ? null : <p>Waiting for their turn, and sent without a retry: {count(n)} more.</p>
+}
