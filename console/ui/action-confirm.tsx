@@ -11,6 +11,7 @@ import { count, plural } from './lib/format'
 import { useGet, useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { ReplayNotes, recipientsOf } from './replay-notes'
+import { RetryNotes, useRetryNotes } from './retry-notes'
 
 const sends = (p: Schemas['JobPlan']): string =>
   `This sends ${plural({ count: p.deliveries, at_least: p.at_least }, 'delivery')} now, oldest first.`
@@ -23,6 +24,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
   const repairsOrder = job?.filter.out_of_order === true
   const retry = job?.action === 'retry' ? job.filter : undefined
   const plan = useLoad(async () => job && (await request<Schemas['JobPlan']>(a, { dry_run: true })), '')
+  const repeats = useRetryNotes(retry && { filter: retry })
 
   const texts = findings.map(f => textOf(a, f))
   const does = texts[0]?.does
@@ -32,6 +34,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
       title={`${a.label} at ${atHandler ? withHost(subject) : subject}?`}
       act={a.label}
       why={job !== undefined}
+      ready={repeats !== undefined}
       close={close}
       onAct={reason => perform(a, reason, show, changed).then(changed)}
     >
@@ -43,6 +46,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
         {[...caveats].map(text => (
           <p key={text}>{text}</p>
         ))}
+        <RetryNotes of={repeats} />
         {job && !repairsOrder ? <ReplayNotes to={recipientsOf(plan.data)} retry={retry} /> : null}
       </div>
       <FindingDetails of={findings} open={texts.includes(undefined)}>

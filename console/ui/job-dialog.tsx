@@ -11,6 +11,7 @@ import { Command } from './lib/copy'
 import { count } from './lib/format'
 import { ErrorBox } from './lib/page'
 import { ReplayNotes, recipientsOf } from './replay-notes'
+import { RetryNotes, useRetryNotes } from './retry-notes'
 
 type Filter = Schemas['JobFilter']
 const explanations = {
@@ -37,6 +38,7 @@ export function JobDialog({
   const [error, setError] = useState<ApiError>()
   const [pace, setPace] = useState(0)
   const withHost = useWithHost()
+  const repeats = useRetryNotes(action === 'retry' ? { filter } : undefined)
   useEffect(() => {
     call('post', '/jobs', { body: { action, filter, dry_run: true } }).then(
       p => setPlan(p as Schemas['JobPlan']),
@@ -51,7 +53,7 @@ export function JobDialog({
       act={act}
       danger={action === 'discard'}
       close={close}
-      ready={plan !== undefined && plan.deliveries > 0}
+      ready={plan !== undefined && plan.deliveries > 0 && repeats !== undefined}
       onAct={async reason => {
         await createJob({ action, filter, pace, reason })
         done()
@@ -71,6 +73,7 @@ export function JobDialog({
       {action === 'retry' ? (
         <div class="caveats">
           <p>{fixBeforeRetry}</p>
+          <RetryNotes of={repeats} />
           <ReplayNotes to={recipientsOf(plan)} retry={filter} />
         </div>
       ) : null}

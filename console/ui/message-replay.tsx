@@ -7,6 +7,7 @@ import { useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { hasFailed, isFinished, Status } from './lib/status'
 import { ReplayNotes } from './replay-notes'
+import { notesOnDeliveries, RetryNotes } from './retry-notes'
 
 interface Props {
   id: string
@@ -46,6 +47,7 @@ export function ReplayDialog({ id, deliveries, close, done }: Props): JSX.Elemen
   })
   rows.sort((a, b) => a.handler.localeCompare(b.handler))
   const to = rows.filter(row => row.checked)
+  const retried = deliveries.filter(d => hasFailed(d.status) && to.some(row => row.handler === d.handler))
   return (
     <ActionDialog
       title={`Replay message ${id}?`}
@@ -87,7 +89,10 @@ export function ReplayDialog({ id, deliveries, close, done }: Props): JSX.Elemen
           <code>inbox-replay</code>. An app that skips known event IDs ignores it.
         </p>
       ) : null}
-      <ReplayNotes to={to.map(row => ({ name: row.handler, deliveries: 1, late: row.late ? 1 : 0 }))} />
+      <div class="caveats">
+        <RetryNotes of={notesOnDeliveries(retried)} />
+        <ReplayNotes to={to.map(row => ({ name: row.handler, deliveries: 1, late: row.late ? 1 : 0 }))} />
+      </div>
       {deliveries.some(d => !hasFailed(d.status) && !isFinished(d.status)) ? (
         <p>A delivery that is waiting or in flight can’t be replayed yet.</p>
       ) : null}

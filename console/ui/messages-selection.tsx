@@ -15,6 +15,7 @@ import { ErrorBox } from './lib/page'
 import { EraseDialog } from './message'
 import { type List, pageSize } from './message-list'
 import { ReplayNotes } from './replay-notes'
+import { RetryNotes, useRetryNotes } from './retry-notes'
 import type { Me } from './signin'
 
 const actions = {
@@ -158,6 +159,7 @@ function SelectionDialog(p: {
   const amount = (n: number) => count({ count: n, at_least: plan?.at_least })
   const n = handlers.reduce((n, name) => n + at(name), 0)
   const ready = handlers.length > 0 && (n > 0 || plan?.at_least === true)
+  const repeats = useRetryNotes(action === 'retry' && ready ? { filter, handlers } : undefined)
   const searched = plan?.searched
   const job = { action, filter, handlers, pace }
   // The command for all handlers would refuse late events.
@@ -173,7 +175,7 @@ function SelectionDialog(p: {
       }
       danger={action === 'discard'}
       close={p.close}
-      ready={ready}
+      ready={ready && repeats !== undefined}
       onAct={async reason => p.done(await createJob({ ...job, reason }))}
     >
       {p.action !== 'replay' ? null : (
@@ -221,7 +223,10 @@ function SelectionDialog(p: {
           </fieldset>
           <PlanTable plan={{ ...plan, groups: plan.groups.filter(g => handlers.includes(g.handler)) }} />
           {action === 'discard' ? null : (
-            <ReplayNotes to={handlers.map(name => ({ name, deliveries: at(name), late: late(name) }))} />
+            <div class="caveats">
+              <RetryNotes of={repeats} />
+              <ReplayNotes to={handlers.map(name => ({ name, deliveries: at(name), late: late(name) }))} />
+            </div>
           )}
           {action === 'discard' ? null : <PaceField pace={pace} set={setPace} deliveries={n} />}
           {ready ? <Command text={commandOf(retriesAll ? { ...job, handlers: ['*'] } : job)} /> : null}
