@@ -10,6 +10,7 @@ import { Command } from './lib/copy'
 import { count, plural } from './lib/format'
 import { useGet, useLoad } from './lib/load'
 import { ErrorBox } from './lib/page'
+import { RepairEvents } from './repair-events'
 import { ReplayNotes, recipientsOf } from './replay-notes'
 import { RetryNotes, useRetryNotes } from './retry-notes'
 
@@ -23,12 +24,15 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
   const job = a.operation === 'CreateJob' ? (a.body as Schemas['NewJob']) : undefined
   const repairsOrder = job?.filter.out_of_order === true
   const retry = job?.action === 'retry' ? job.filter : undefined
-  const plan = useLoad(async () => job && (await request<Schemas['JobPlan']>(a, { dry_run: true })), '')
+  const dryRun = async () => job && (await request<Schemas['JobPlan']>(a, { dry_run: true }))
+  // A repair chooses its events when it starts, and deleting the app's records of them takes a while.
+  const plan = useLoad(dryRun, '', repairsOrder ? 10000 : 0)
   const repeats = useRetryNotes(retry && { filter: retry })
 
   const texts = findings.map(f => textOf(a, f))
   const does = texts[0]?.does
   const caveats = new Set(texts.flatMap(text => text?.caveats ?? []))
+  if (repairsOrder && plan.data?.hint) caveats.add(plan.data.hint)
   return (
     <ActionDialog
       title={`${a.label} at ${atHandler ? withHost(subject) : subject}?`}
@@ -49,6 +53,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
         <RetryNotes of={repeats} />
         {job && !repairsOrder ? <ReplayNotes to={recipientsOf(plan.data)} retry={retry} /> : null}
       </div>
+      {plan.data?.messages?.length ? <RepairEvents numbers={plan.data.messages} /> : null}
       <FindingDetails of={findings} open={texts.includes(undefined)}>
         <Command text={a.command} />
       </FindingDetails>
