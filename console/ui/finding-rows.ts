@@ -50,7 +50,7 @@ export const levels = ['error', 'warning', 'waiting', 'note'] as const
 export type Level = (typeof levels)[number]
 
 // levelOf returns a row's urgency. An open incident can raise it above the severity of the findings.
-export function levelOf({ findings, incident }: Row): Level {
+export function levelOf({ findings, incident }: Pick<Row, 'findings' | 'incident'>): Level {
   const severity = findings[0]?.severity
   if (severity === 'error' || incident?.severity === 'critical') return 'error'
   if (severity === 'warning') return 'warning'

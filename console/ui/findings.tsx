@@ -6,6 +6,7 @@ import type { Schemas } from './api'
 import { FindingRow } from './finding-row'
 import { type Kept, levelOf, type Row, rowsOf } from './finding-rows'
 import { hostIn } from './handler-host'
+import { useOpenIncidents } from './incidents-open'
 import { count, plural } from './lib/format'
 import type { Me } from './signin'
 import { ReplaceSecret } from './source-secrets'
@@ -39,7 +40,10 @@ export function Findings(props: Props): JSX.Element {
   const [asked, setAsked] = useState<Run>()
   const [refusing, setRefusing] = useState<Schemas['Finding']>()
 
-  const rows = rowsOf(items, incidents, acted)
+  // A subject's page lists only its findings, but at the same levels as the overview.
+  const open = useOpenIncidents(own && items.length > 0).data ?? []
+  const isListed = (row: Row) => !own || row.findings.length > 0 || row.key in acted
+  const rows = rowsOf(items, own ? open : incidents, acted).filter(isListed)
   const folds = (row: Row) => props.foldsNotes === true && levelOf(row) === 'note' && !(row.key in acted)
   const notes = rows.filter(folds).length
   const listed = notesShown ? rows : rows.filter(row => !folds(row))

@@ -2,8 +2,7 @@
 import type { JSX } from 'view'
 import type { Schemas } from './api'
 import { needsAttention } from './finding-kinds'
-import type { Level } from './finding-rows'
-import { capital } from './lib/format'
+import { type Level, levelOf } from './finding-rows'
 import { Mark } from './lib/status'
 import { Time } from './lib/time'
 
@@ -31,6 +30,7 @@ export function Health({ of, brief }: { of: Schemas['Health'] | undefined; brief
   const state = of?.state ?? 'unknown'
   const [tone, shape] = looks[state] ?? looks.unknown
   const awaits = awaitsPerson(of)
+  const findings = of?.findings.filter(needsAttention) ?? []
   return (
     <span class="health">
       {brief && awaits ? null : <Mark tone={tone} shape={shape} word={state} about={of?.findings[0]?.problem} />}
@@ -40,9 +40,7 @@ export function Health({ of, brief }: { of: Schemas['Health'] | undefined; brief
           <Time at={of.since} />
         </small>
       )}{' '}
-      {awaits ? (
-        <Mark tone="warn" shape={todo} word="needs attention" about={of?.findings.find(needsAttention)?.problem} />
-      ) : null}
+      {awaits ? <Urgency of={levelOf({ findings })} about={findings[0]?.problem} /> : null}
     </span>
   )
 }
@@ -55,18 +53,11 @@ const urgencies: Record<Level | 'ended', [word: string, tone: string, shape?: st
   ended: ['Ended', 'quiet', 'M2.8 8.6l3.4 3.4l7-7.4']
 }
 
-export function Urgency({ of }: { of: Level | 'ended' }): JSX.Element {
+// Urgency has the only words that the console uses for a severity.
+export function Urgency({ of, about }: { of: Level | 'ended'; about?: string | undefined }): JSX.Element {
   const [word, tone, shape] = urgencies[of]
-  return <Mark tone={tone} shape={shape} word={word} />
+  return <Mark tone={tone} shape={shape} word={word} about={about} />
 }
-
-export const IncidentSeverity = ({ of: i }: { of: Schemas['Incident'] }): JSX.Element => (
-  <Mark
-    tone={i.closed_at ? 'quiet' : i.severity === 'warning' ? 'warn' : 'bad'}
-    shape={i.severity === 'warning' ? warning : undefined}
-    word={capital(i.severity)}
-  />
-)
 
 const order = Object.keys(looks)
 

@@ -1,9 +1,13 @@
 // The list of open and past incidents.
 import type { JSX } from 'view'
+import type { Schemas } from './api'
 import { Chip, Choice } from './filters'
+import { levelOf, rowsOf } from './finding-rows'
 import { withTimes } from './finding-text'
-import { IncidentSeverity } from './health'
+import { Urgency } from './health'
+import { useOpenIncidents } from './incidents-open'
 import { count } from './lib/format'
+import type { Loaded } from './lib/load'
 import { Listed, Pagination } from './lib/page'
 import { link, navigate } from './lib/router'
 import { useList } from './lib/scan'
@@ -15,13 +19,26 @@ const states: Array<[string, string]> = [
   ['closed', 'Closed']
 ]
 
-export function Incidents({ query }: { query: URLSearchParams }): JSX.Element {
+interface Props {
+  query: URLSearchParams
+  findings: Loaded<Schemas['FindingList']>
+}
+
+export function Incidents({ query, findings }: Props): JSX.Element {
   const q = (name: string) => query.get(name) || undefined
   const filter = { state: q('state') as 'open' | 'closed' | undefined, source: q('source'), handler: q('handler') }
   const cursor = q('cursor')
   const list = useList('/incidents', { query: { ...filter, cursor, limit: 50 } }, cursor === undefined ? 10000 : 0)
   const set = (change: Record<string, string | undefined>) =>
     navigate(link('/incidents', { ...filter, ...change }).slice(link('').length), true)
+
+  // An open incident has the level of its row on the overview.
+  const rows = rowsOf(findings.data?.items ?? [], useOpenIncidents().data ?? [], {})
+  function levelOfIncident(incident: Schemas['Incident']) {
+    if (incident.closed_at !== undefined) return 'ended'
+    return levelOf(rows.find(row => row.incident?.id === incident.id) ?? { findings: [], incident })
+  }
+
   return (
     <>
       <header class="top">
@@ -48,7 +65,7 @@ export function Incidents({ query }: { query: URLSearchParams }): JSX.Element {
             {list.data?.items.map(i => (
               <tr key={i.id}>
                 <td>
-                  <IncidentSeverity of={i} />
+                  <Urgency of={levelOfIncident(i)} />
                 </td>
                 <td class="wrap">
                   <a href={link(i.handler ? '/handlers/' + i.handler : i.source ? '/sources/' + i.source : '/system')}>

@@ -1,12 +1,13 @@
 // The overview page: figures, problems and the flow of messages. It stays short for any number of handlers.
 import type { JSX } from 'view'
-import { call, type Schemas } from './api'
+import type { Schemas } from './api'
 import { TrafficCharts } from './charts'
 import { Findings } from './findings'
 import { Flow, listsEvery } from './flow'
+import { useOpenIncidents } from './incidents-open'
 import { count, rate } from './lib/format'
 import { lazy } from './lib/lazy'
-import { type Loaded, useGet, useLoad } from './lib/load'
+import { type Loaded, useGet } from './lib/load'
 import { ErrorBox } from './lib/page'
 import { link } from './lib/router'
 import { Section } from './lib/section'
@@ -22,21 +23,9 @@ interface Props {
   findings: Loaded<Schemas['FindingList']>
 }
 
-// openIncidents loads every page, because the API lists the newest first and the overview shows the largest first.
-async function openIncidents(signal: AbortSignal): Promise<Array<Schemas['Incident']>> {
-  const all: Array<Schemas['Incident']> = []
-  let cursor: string | undefined
-  do {
-    const page = await call('get', '/incidents', { query: { state: 'open', limit: 500, cursor }, signal })
-    all.push(...page.items)
-    cursor = page.next
-  } while (cursor !== undefined)
-  return all
-}
-
 export function Overview({ me, stats, findings }: Props): JSX.Element {
   const s = stats.data
-  const incidents = useLoad(openIncidents, '', 5000)
+  const incidents = useOpenIncidents()
   const handlers = useGet('/handlers', {}, listsEvery(s))
   // Notes about the installation appear only on the System page.
   const items = findings.data?.items.filter(f => f.severity !== 'note' || (f.handler ?? f.source)) ?? []

@@ -108,7 +108,7 @@ export const pages: Page[] = [
     word: 'Incidents',
     key: 'i',
     icon: 'M8 2l6.2 11.5H1.8zM8 6.5v3.2M8 11.6v.1',
-    show: ({ query }) => <Incidents query={query} />
+    show: ({ query, findings }) => <Incidents query={query} findings={findings} />
   },
   {
     path: '/jobs',
