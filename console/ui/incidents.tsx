@@ -3,16 +3,14 @@ import type { JSX } from 'view'
 import type { Schemas } from './api'
 import { Chip, Choice } from './filters'
 import { levelOf, rowsOf } from './finding-rows'
-import { withTimes } from './finding-text'
-import { Urgency } from './health'
+import { IncidentLine } from './incident-line'
+import { useLatest, waitingAfter } from './incidents-latest'
 import { useOpenIncidents } from './incidents-open'
-import { count } from './lib/format'
 import type { Loaded } from './lib/load'
-import { Listed, Pagination } from './lib/page'
+import { ErrorBox, Listed, Pagination } from './lib/page'
 import { link, navigate } from './lib/router'
 import { useList } from './lib/scan'
 import { Table } from './lib/table'
-import { Time } from './lib/time'
 
 const states: Array<[string, string]> = [
   ['open', 'Open'],
@@ -32,6 +30,12 @@ export function Incidents({ query, findings }: Props): JSX.Element {
   const set = (change: Record<string, string | undefined>) =>
     navigate(link('/incidents', { ...filter, ...change }).slice(link('').length), true)
 
+  const items = list.data?.items ?? []
+  const omitsNewer = cursor !== undefined || filter.state === 'closed'
+  const latest = useLatest(items, { source: filter.source, handler: filter.handler }, omitsNewer)
+  const waiting = (i: Schemas['Incident']) =>
+    findings.current && latest.includes(i.id) ? waitingAfter(i, findings.current.items) : undefined
+
   // An open incident has the level of its row on the overview.
   const rows = rowsOf(findings.data?.items ?? [], useOpenIncidents().data ?? [], {})
   function levelOfIncident(incident: Schemas['Incident']) {
@@ -50,6 +54,7 @@ export function Incidents({ query, findings }: Props): JSX.Element {
         {filter.source && <Chip name="Source" value={filter.source} drop={() => set({ source: undefined })} />}
         {filter.handler && <Chip name="Handler" value={filter.handler} drop={() => set({ handler: undefined })} />}
       </div>
+      <ErrorBox error={findings.error} retry={findings.reload} />
       <Listed
         of={list}
         none={
@@ -61,24 +66,9 @@ export function Incidents({ query, findings }: Props): JSX.Element {
         }
       >
         <div class="incidents">
-          <Table words={['Severity', 'Subject', 'Summary', 'Began', 'Closed']} numbers={['Affected']}>
-            {list.data?.items.map(i => (
-              <tr key={i.id}>
-                <td>
-                  <Urgency of={levelOfIncident(i)} />
-                </td>
-                <td class="wrap">
-                  <a href={link(i.handler ? '/handlers/' + i.handler : i.source ? '/sources/' + i.source : '/system')}>
-                    {i.handler ? 'Handler ' + i.handler : i.source ? 'Source ' + i.source : 'The installation'}
-                  </a>
-                </td>
-                <td class="summary">{withTimes(i.summary)}</td>
-                <td>
-                  <Time at={i.began_at} />
-                </td>
-                <td>{i.closed_at === undefined ? <b>Still open</b> : <Time at={i.closed_at} />}</td>
-                <td class="number">{i.affected ? count(i.affected) : '–'}</td>
-              </tr>
+          <Table words={['Status', 'Subject', 'Problem', 'Began', 'Closed']} numbers={['Affected']}>
+            {items.map(i => (
+              <IncidentLine key={i.id} of={i} level={levelOfIncident(i)} waiting={waiting(i)} />
             ))}
           </Table>
         </div>
