@@ -35,9 +35,7 @@ export async function createHandler(h: NewHandler, writtenFor: WrittenFor, safeg
 
   // The form has already asked for whom the app was written.
   const isAnswered = (text: string) => writtenFor === 'inboxd' && text.endsWith('--as-provider')
-  // A warning about one source has the form "subject: reason". A finding with the same reason adds the remedy.
-  const isInFinding = (text: string) => missing.some(finding => finding.includes(text.replace(/^.*?: /, '')))
-  const own = (made.handler.warnings ?? []).filter(text => !isAnswered(text) && !isInFinding(text))
+  const own = (made.handler.warnings ?? []).filter(text => !isAnswered(text))
   const warnings = [...refusals, ...own, ...missing]
   if (safeguards && h.sources?.includes('*')) warnings.push(futureSources)
   return { ...made, warnings: [...new Set(warnings)] }
@@ -93,5 +91,11 @@ async function review(h: Schemas['Handler'], writtenFor: WrittenFor, safeguards:
   )
   const intended = open.find(f => f.kind === 'no_as_provider' && writtenFor === 'inboxd')
   if (intended) await call('post', '/safeguards/accept', { body: { id: `${intended.kind}:${h.name}` } })
-  return open.filter(f => safeguards && f !== intended).map(f => [f.problem, f.effect, ...(f.commands ?? [])].join(' '))
+  return open.filter(f => safeguards && f !== intended).map(warningOf)
+}
+
+// The handler's own warnings already say why its app's check fails, so that finding adds only the remedy.
+function warningOf(f: Schemas['Finding']): string {
+  const remedy = 'Let the app check inboxd’s signature instead. This prints a secret for it:'
+  return [f.problem, f.kind === 'app_check_fails' ? remedy : f.effect, ...f.commands].join(' ')
 }
