@@ -1,8 +1,8 @@
 // Findings as a list of things to do: their order, their rows, and the repair of a broken order.
 import assert from 'node:assert/strict'
 import { handler, lookAround, open, start, until } from './inboxd.mjs'
-import { post, shop } from './shop.mjs'
-import { test } from './suite.mjs'
+import { post, secret, shop } from './shop.mjs'
+import { lockClipboard, test } from './suite.mjs'
 
 /** @typedef {import('./inboxd.mjs').Page} Page */
 
@@ -41,7 +41,7 @@ async function withBrokenOrder(/** @type {import('./inboxd.mjs').Test} */ t) {
   return { inboxd, crm, late }
 }
 
-test('a broken order stands above the notes, names its event, and is repaired on the handler’s page', async t => {
+test('a broken order stands above the notes, lists the events of its repair, and is repaired on the handler’s page', async t => {
   const { inboxd, crm, late } = await withBrokenOrder(t)
   await inboxd.call('POST', '/sources', { name: 'code', provider: 'github', mock: true })
   // A token for some sources and handlers gets no findings about the test's own database.
@@ -49,24 +49,29 @@ test('a broken order stands above the notes, names its event, and is repaired on
   const page = await open(t, inboxd, { token })
   const row = page.getByRole('listitem', { name: 'crm' })
   await row.waitFor()
-  const broken = ['To do', 'crm', 'The order is broken', '1 message', 'Send the newer ones again']
+  const broken = ['To do', 'crm', 'Events came out of order', '1 message', 'Send the newer ones again']
   assert.deepEqual(await rowsOn(page), [broken])
   await page.getByRole('button', { name: 'Show 1 note' }).click()
   assert.deepEqual(await rowsOn(page), [broken, ['Note', 'code', 'The source has no handler', '', 'Show details']])
 
-  await row.getByRole('button', { name: 'The order is broken', expanded: false }).press('Enter')
-  await row.getByText(`most recently ${type} of sub_57 (message ${late.message})`).waitFor()
-  const number = row.getByRole('link', { name: 'message ' + late.message })
-  assert.equal(await number.getAttribute('href'), '/console/messages/' + late.message)
+  await row.getByRole('button', { name: 'Events came out of order', expanded: false }).press('Enter')
+  const { health } = await inboxd.call('GET', '/handlers/crm')
+  assert.equal(await row.locator('.finding b').textContent(), health.findings[0].problem)
+  await row.getByText('message ' + late.message).waitFor()
   await lookAround(page, 'attention-order')
 
   await row.getByRole('link', { name: 'crm' }).click()
-  const waits = page.locator('header.top').getByText('needs attention')
+  const waits = page.locator('header.top').getByText('To do')
   await waits.waitFor()
   await lookAround(page, 'attention-handler')
   await page.getByRole('button', { name: 'Send the newer ones again' }).click()
   await page.getByRole('dialog').getByText('This sends 1 delivery').waitFor()
-  await page.getByRole('dialog').getByText('An app that skips known event IDs ignores the repair').waitFor()
+  await page.locator('dialog .caveats').getByText('An app that skips known event IDs ignores the repair').waitFor()
+  const events = page.getByRole('dialog').getByRole('region', { name: 'Events to send' })
+  await events.getByRole('link', { name: 'newer' }).waitFor()
+  assert.match(await events.innerText(), new RegExp(`^newer\\s+${type} of sub_57\\s*$`))
+  assert.doesNotMatch(await page.getByRole('dialog').innerText(), /--|`|One repair may not be enough/)
+  await lookAround(page, 'attention-repair')
   await page.getByRole('dialog').getByRole('button', { name: 'Send the newer ones again' }).click()
   await waits.waitFor({ state: 'detached' })
   await until(() => crm.received.length === 4)
@@ -86,7 +91,10 @@ test('errors come first, no warning is folded, and a kind of a later release get
   const items = [
     finding('note', 'source_without_handler', 'It has no handler.', { source: 'shop' }),
     ...silent.map(source => finding('warning', 'source_silent', 'It is silent.', { source })),
-    finding('error', 'deliveries_parked', 'At least 5000 deliveries are parked: 7 is odd.', { handler: 'tax' }),
+    finding('error', 'deliveries_parked', '7 deliveries are parked.', {
+      handler: 'tax',
+      count: { count: 5000, at_least: true }
+    }),
     finding('error', 'constructor', 'The handler books says <b>message 1</b>.', {
       handler: 'books',
       effect: 'Nothing gets through.',
@@ -133,4 +141,79 @@ test('an app that gets every event twice is a thing to do', async t => {
   const page = await open(t, inboxd, { token })
   await page.getByRole('button', { name: 'Messages arrive twice' }).first().waitFor()
   assert.equal(await page.getByText('Nothing needs attention').count(), 0)
+})
+
+test('the repair of a large broken order copies every id, and says that a second one may be needed', async t => {
+  const { inboxd } = await withBrokenOrder(t)
+  const ids = Array.from({ length: 120 }, (_, n) => 'evt_' + n)
+  for (const id of ids) await post(inboxd, { id, type, key: id })
+  const { items } = await inboxd.call('GET', '/messages?source=shop&limit=500')
+  const messages = ids.map(id => items.find(m => m.message_id === id).id)
+  const hint = 'One repair may not be enough.'
+  const page = await open(t, inboxd, { token: await inboxd.token('operate'), at: '/handlers/crm' })
+  const plan = { deliveries: 121, groups: [], messages: [...messages, '999999999999'], hint }
+  await page.route('**/api/v1/jobs', route => route.fulfill({ json: plan }))
+
+  await page.getByRole('button', { name: 'Send the newer ones again' }).click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByText(hint).waitFor()
+  await dialog.getByText('1 more event can’t be shown').waitFor()
+  await lookAround(page, 'attention-repair-large')
+
+  await lockClipboard(t)
+  await dialog.getByRole('button', { name: 'Copy 120 IDs' }).click()
+  await until(async () => (await page.evaluate(() => navigator.clipboard.readText())) === ids.join('\n'))
+})
+
+test('a row names its cause', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  const { url } = await handler(t, () => 503)
+  await inboxd.call('POST', '/handlers', { name: 'crm', url, sources: ['shop'], breaker_failures: 2 })
+  for (const id of ['one', 'two', 'three']) await post(inboxd, { id, type })
+  await until(async () => (await inboxd.call('GET', '/handlers/crm')).health.findings[0]?.kind === 'breaker_open')
+
+  const page = await open(t, inboxd, { token: await inboxd.token('read') })
+  for (const at of ['/', '/handlers/crm']) {
+    await page.goto('/console' + at)
+    const title = page.locator('.problem', { hasText: 'answered 503' })
+    assert.match(await title.innerText(), /^Deliveries are failing\s+answered 503$/)
+    await lookAround(page, at === '/' ? 'cause-overview' : 'cause-handler')
+  }
+})
+
+test('the row of a wrong secret leads to the secret, and then to verifying again', async t => {
+  const inboxd = await start(t)
+  const app = await handler(t)
+  await shop(inboxd)
+  await inboxd.call('POST', '/handlers', { name: 'crm', url: app.url, sources: ['shop'] })
+  await inboxd.call('POST', '/sources/shop/secrets/rotate', { secret: 'Zq3kT8vN1xLm5RbW7cYd2HfJ', overlap: '0s' })
+  await until(() =>
+    post(inboxd, { id: 'one', type }).then(
+      () => false,
+      () => true
+    )
+  )
+  for (let n = 0; n < 12; n++) await assert.rejects(post(inboxd, { id: 'm' + n, type }))
+
+  const operator = await open(t, inboxd, { token: await inboxd.token('operate') })
+  const refused = operator.getByRole('listitem', { name: 'shop: Requests were refused' })
+  await refused.locator('.problem').waitFor()
+  assert.match(await refused.locator('.problem').innerText(), /signed with another secret/)
+  await refused.getByRole('link', { name: 'Show the secrets' }).click()
+  await operator.getByRole('region', { name: 'Secrets' }).waitFor()
+
+  const page = await open(t, inboxd, { token: await inboxd.token('admin') })
+  const replace = page.getByRole('button', { name: 'Replace the secret…' })
+  await replace.waitFor()
+  await lookAround(page, 'secret-row')
+  await page.goto('/console/sources/shop')
+  await page.locator('.findings').getByRole('button', { name: 'Replace the secret…' }).waitFor()
+  await replace.click()
+  await page.getByLabel('New secret').fill(secret)
+  await lookAround(page, 'secret-dialog')
+  await page.getByRole('button', { name: 'Replace', exact: true }).click()
+  await page.locator('.next').getByRole('button', { name: 'Verify again' }).click()
+  await page.getByRole('dialog').getByRole('button', { name: 'Verify again' }).click()
+  await until(() => app.received.some(r => r.headers['inbox-message-id'] === 'm11'))
 })

@@ -63,6 +63,7 @@ test('first run: a person clicks until the provider’s event has reached a hand
   await page.getByRole('button', { name: 'Replace', exact: true }).click()
   await page.getByRole('button', { name: 'Verify again' }).click()
   await page.getByRole('button', { name: 'Accept 1…' }).click()
+  await page.getByRole('dialog').getByText('overwrite newer states').waitFor()
   await page.getByRole('button', { name: 'Accept 1', exact: true }).click()
   await page.getByRole('link', { name: 'charge.refunded' }).waitFor()
   await until(() => service.received.some(r => r.headers['inbox-message-id'] === 'evt_1'))

@@ -148,6 +148,14 @@ test('the result of Add an app says what the command line says', async t => {
     assert.doesNotMatch(await addApp(page, 'alipay', 'For inboxd', 'mail', app.url + 'mail'), /must answer|original/)
   })
 
+  await t.test('why the app’s check of the signature fails, once and with its remedy', async () => {
+    await inboxd.call('POST', '/sources', { name: 'plaid', provider: 'plaid', mock: true })
+    await addApp(page, 'plaid', 'For the provider', 'bank', app.url + 'bank')
+    const text = await page.locator('main').innerText()
+    assert.equal(text.match(/only the provider can issue its tokens/g)?.length, 1)
+    assert.match(text, /This prints a secret for it: inboxd handlers secrets rotate bank/)
+  })
+
   await t.test('a second handler with the same URL', async () => {
     await inboxd.call('POST', '/handlers', { name: 'first', url: app.url, sources: ['shop'] })
     assert.match(await addApp(page, 'shop', 'For inboxd', 'second', app.url), /The handler first has the same URL/)

@@ -67,6 +67,7 @@ test('an operator enters a key, finds missing events and takes them in', async t
   assert.equal(books.received.length, 1)
 
   await page.getByRole('button', { name: 'Take them in' }).click()
+  await dialog.getByText('overwrite newer states').waitFor()
   await dialog.getByRole('button', { name: 'Take them in' }).click()
   await section.getByText('Complete up to').waitFor()
   await until(() => books.received.length === 3)

@@ -23,7 +23,10 @@ test('an open incident is on the overview and in the list', async t => {
 
   await lines.getByRole('link', { name: 'Its incident' }).click()
   await page.getByRole('button', { name: 'Remove the filter Handler' }).waitFor()
-  await page.getByRole('row').filter({ hasText: 'Still open' }).getByText('answered 503').waitFor()
+  const line = page.getByRole('row').filter({ hasText: 'Still open' })
+  await line.getByText('Error', { exact: true }).waitFor()
+  await line.getByRole('button', { expanded: false }).click()
+  await page.locator('.summary').getByText('answered 503').waitFor()
   await lookAround(page, 'incidents-open')
   await page.getByLabel('State').selectOption('Closed')
   await page.getByText('No incidents match these filters.').waitFor()
@@ -59,8 +62,100 @@ test('many incidents, with long names and texts', async t => {
   await page.getByRole('link', { name: 'Older' }).waitFor()
   await page.getByRole('row').filter({ hasText: 'Handler past', hasNotText: 'Still open' }).waitFor()
   assert.equal(await page.getByRole('link', { name: 'The installation' }).getAttribute('href'), '/console/system')
+  await page.getByRole('row').filter({ hasText: 'Handler past' }).getByRole('button').click()
+  await page.locator('.summary').getByText(summary).waitFor()
   assert.equal(await page.evaluate(() => document.images.length), 0, 'there is an image')
   await lookAround(page, 'incidents-many')
+})
+
+/** withIncidents returns a page to which the API reports these incidents, four on a page, and these findings. */
+async function withIncidents(t, incidents, findings) {
+  const inboxd = await start(t)
+  await inboxd.call('POST', '/sources', { name: 'code', provider: 'github', mock: true })
+  const { url } = await handler(t)
+  const page = await open(t, inboxd, { token: await inboxd.token('read'), at: '/jobs' })
+  const items = findings.map(f => ({ problem: 'It is wrong.', effect: '', commands: [], ...f }))
+  await page.route('**/api/v1/findings', route => route.fulfill({ json: { items } }))
+  for (const name of new Set(items.map(f => f.handler))) {
+    await inboxd.call('POST', '/handlers', { name, url: url + name, sources: ['code'] })
+    const health = { state: 'healthy', findings: items.filter(f => f.handler === name) }
+    const json = { ...(await inboxd.call('GET', '/handlers/' + name)), health }
+    await page.route('**/api/v1/handlers/' + name, route => route.fulfill({ json }))
+  }
+
+  const at = new Date().toISOString()
+  const summary = 'The handler has a problem, which an earlier release described at length. '.repeat(14)
+  const all = incidents.map(({ closed, ...i }, n) => {
+    return { id: `${99 - n}`, summary, began_at: at, opened_at: at, closed_at: closed ? at : undefined, ...i }
+  })
+  await page.route('**/api/v1/incidents*', route => {
+    const query = new URL(route.request().url()).searchParams
+    const listed = all.filter(i => query.get('state') !== (i.closed_at ? 'open' : 'closed'))
+    const from = Number(query.get('cursor'))
+    const next = listed.length > from + 4 ? `${from + 4}` : undefined
+    return route.fulfill({ json: { items: listed.slice(from, from + 4), next } })
+  })
+  return page
+}
+
+test('an incident has one line, and a subject’s latest one says what still waits', async t => {
+  const failing = { severity: 'critical', kind: 'breaker_open', closed: true, affected: 16 }
+  const subjects = ['crm', 'books', 'crm', 'books', 'crm', 'tax']
+  const page = await withIncidents(
+    t,
+    subjects.map(name => ({ ...failing, handler: name })),
+    [
+      { severity: 'note', kind: 'order_broken', handler: 'crm' },
+      { severity: 'note', kind: 'handler_limited', handler: 'books' },
+      { severity: 'error', kind: 'deliveries_parked', handler: 'tax' }
+    ]
+  )
+  await page.goto('/console/incidents')
+  const lines = page.locator('.incidents tbody tr')
+  await lines.first().waitFor()
+  for (const line of await lines.all()) assert.ok(((await line.boundingBox())?.height ?? 999) < 50, 'over one line')
+
+  const waiting = async () => {
+    await page.getByRole('link', { name: 'Still needs you' }).first().waitFor()
+    return (await lines.allTextContents()).map(text => text.includes('Still needs you'))
+  }
+  assert.deepEqual(await waiting(), [true, false, false, false])
+  await lines.first().getByRole('link', { name: 'Still needs you: Events came out of order' }).waitFor()
+  await lookAround(page, 'incidents-closed')
+  await lines.first().getByRole('button', { name: 'Deliveries are failing' }).click()
+  await page.locator('.summary').getByText('described at length').waitFor()
+  await page.locator('.summary').getByRole('link', { name: 'Events came out of order' }).waitFor()
+  await lookAround(page, 'incidents-lines')
+
+  await page.getByRole('link', { name: 'Older' }).click()
+  await page.getByRole('link', { name: 'Handler tax' }).waitFor()
+  assert.deepEqual(await waiting(), [false, true])
+})
+
+test('a problem has the same word for its severity on each page', async t => {
+  const problems = [
+    ['down', 'breaker_open', 'error', 'critical', 'Error'],
+    ['parks', 'deliveries_parked', 'error', 'warning', 'Error'],
+    ['skips', 'expression_failed', 'note', 'critical', 'Error'],
+    ['order', 'order_broken', 'note', 'warning', 'To do']
+  ]
+  const page = await withIncidents(
+    t,
+    problems.map(([name, kind, , severity]) => ({ handler: name, kind, severity })),
+    problems.map(([name, kind, severity]) => ({ handler: name, kind, severity }))
+  )
+  for (const [name, , , , word] of problems) {
+    const places = {
+      '/incidents': page.getByRole('row').filter({ hasText: 'Handler ' + name }),
+      '/': page.getByRole('listitem', { name: name + ':' }),
+      ['/handlers/' + name]: page.locator('.findings')
+    }
+    for (const [at, place] of Object.entries(places)) {
+      await page.goto('/console' + at)
+      await place.getByText(`${word}`, { exact: true }).waitFor()
+    }
+  }
+  await page.locator('header.top').getByText('To do').waitFor()
 })
 
 test('the settings of incidents and intended findings', async t => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
 
-const secret = 'the shop and the tests know it'
+export const secret = 'the shop and the tests know it'
 
 export const shop = (inboxd, name = 'shop') =>
   inboxd.call('POST', '/sources', {
