@@ -121,7 +121,8 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 			Answer:   strings.TrimSpace(fmt.Sprintf("%d %s", spec.answer.Status, spec.answer.Body)),
 			Warnings: spec.allWarnings(), ReplacedBy: spec.replacedBy, AsProvider: spec.resignScheme().String(),
 			TenantKey: spec.tenantKey, Objects: spec.describeObjects(), ParentKey: alternatives(identity.parentKey),
-			Decisions: spec.decisions, DecisionTypes: spec.decisionTypes, Advice: spec.advice,
+			Decisions: spec.decisions, DecisionTypes: spec.decisionTypes,
+			Advice:     slices.Concat(spec.advice), // nil if a variant has emptied it, as after a round trip through JSON
 			URLWithout: spec.urlWithout,
 		}
 		v.Warnings = append(v.Warnings, s.repeatWarning(&spec)...)
