@@ -164,7 +164,7 @@ func TestConnectPrintsBriefWarnings(t *testing.T) {
 	for provider, test := range map[string]struct{ secret, brief, whole string }{
 		"paddle":    {"pdl_ntfset_" + strings.Repeat("k", 40), "X-Forwarded-For", "--credentials-file"},
 		"shopify":   {strings.Repeat("k", 32), "doesn't cover some headers", "has no path token"},
-		"chargebee": {"hook:" + strings.Repeat("k", 24), "can forge events", "as_provider"},
+		"chargebee": {"hook:" + strings.Repeat("k", 24), "can then forge", "as_provider"},
 	} {
 		connect := []string{"connect", provider, "--secret-file", rig.TempFile(t, test.secret), "--to"}
 		stdout, stderr := i.Say(t, 0, append(connect, rig.NewDownstream(t, nil).URL)...)

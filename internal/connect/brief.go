@@ -25,7 +25,7 @@ func BriefWarning(warning string, hasPathToken bool) string {
 		}
 	}
 	if strings.HasSuffix(warning, sheetsetup.DisclosureRisk) {
-		return "Your app gets the provider's password or token, so anyone who can read its requests can forge events."
+		return strings.Replace(warning, "as_provider sends", "inboxd sends", 1)
 	}
 	if !hasPathToken {
 		return warning
@@ -34,12 +34,12 @@ func BriefWarning(warning string, hasPathToken bool) string {
 	if !strings.HasSuffix(warning, sheetsetup.ReplayAdvice) {
 		return strings.Replace(warning, "Give the source a path token (--new-path-token), and", "Keep the URL secret, and", 1)
 	}
-	unsigned := "some values"
+	unsigned := "some values, so keep the URL secret"
 	switch {
 	case strings.HasPrefix(warning, sheetsetup.BodyUnsigned):
-		unsigned = "the body"
+		unsigned = "the body, so keep the URL secret, and check events with the vendor's API"
 	case strings.Contains(warning, "header:") && !strings.Contains(warning, "body"):
-		unsigned = "some headers"
+		unsigned = "some headers, so keep the URL secret"
 	}
-	return "The signature doesn't cover " + unsigned + ", so keep the URL secret. See docs/providers.md#unsigned-parts"
+	return "The signature doesn't cover " + unsigned + ". See docs/providers.md#unsigned-parts"
 }

@@ -20,7 +20,7 @@ func TestBriefWarnings(t *testing.T) {
 	says := map[string]string{
 		"shopify":  "doesn't cover some headers",
 		"twilio":   "doesn't cover some values",
-		"mailgun":  "doesn't cover the body",
+		"mailgun":  "doesn't cover the body, so keep the URL secret, and check events with the vendor's API",
 		"wise":     "Keep the URL secret, and let handlers compare",
 		"paddle":   "X-Forwarded-For, see docs/",
 		"yookassa": "X-Forwarded-For, see docs/",

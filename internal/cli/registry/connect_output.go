@@ -77,7 +77,7 @@ func (cmd *ConnectCommand) printCreated(w io.Writer, made client.Connected, secr
 	fmt.Fprintf(w, "Created the source and the handler %s.\n", source.Name)
 	printURLToEnter(w, where, source, secrets)
 	if source.Access.PathToken {
-		fmt.Fprintln(w, "Its secret path token is shown only once.")
+		fmt.Fprintln(w, "The URL's path token is shown only once.")
 	}
 	fmt.Fprintf(w, "%s See: inboxd providers show %s\n\n", strings.ReplaceAll(advice, ". ", ".\n"), source.Provider)
 }
