@@ -177,7 +177,7 @@ func TestNoticesKeepTheirCaveats(t *testing.T) {
 		"would get it twice": func(_ *inbox.Source, _ *inbox.Handler, v *inbox.Vitals) {
 			v.Sources[0].Answers.Different.Total = 1
 		},
-		"let it send them again": func(_ *inbox.Source, _ *inbox.Handler, v *inbox.Vitals) {
+		"let it resend them": func(_ *inbox.Source, _ *inbox.Handler, v *inbox.Vitals) {
 			v.Sources[0].Answers.Unstored = tally.Tally{Total: 2, InARow: 2, First: now, Last: now}
 		},
 		"or delete them": func(_ *inbox.Source, _ *inbox.Handler, v *inbox.Vitals) {

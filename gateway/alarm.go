@@ -29,6 +29,7 @@ func (g *Gateway) openAlarm(context.Context) error {
 	g.alarm = &health.Alarm{
 		Instance: g.owner, Failure: g.reporter.DatabaseFailure, Fate: g.fateOfRequests, Clock: g.snapshots.Now,
 		Handlers: g.alarmHandlersUnlessHeld, Send: g.sendUnstored, Predecessor: g.reporter.Predecessor,
+		Refuses: func() bool { return g.hasRole("ingest") && g.spool == nil },
 	}
 	database, err := dsn.ParsePostgreSQL(g.cfg.DatabaseURL)
 	if err != nil {
@@ -65,6 +66,7 @@ func alarmMessage(h *inbox.Handler, n inbox.Notice) *inbox.Message {
 		n.Type = inbox.NoticeType(plain)
 		n.Incident = ""
 		n.Severity = ""
+		n.NeedsAction = false
 	}
 	body, _ := json.Marshal(n) // it has only texts, and a time of our own clock
 	return &inbox.Message{MessageID: n.ID, MessageType: string(n.Type), ContentType: "application/json", Body: body}

@@ -34,7 +34,7 @@ type Filter struct {
 	LastResponseStatus int   `json:",omitempty"`
 
 	// Missed is used instead of Status in a replay to one handler. It selects the messages that the handler subscribes to
-	// but has never had a delivery of.
+	// but has never had a delivery of. The status DISCARDED narrows it to those that were discarded at a deleted handler.
 	Missed bool `json:",omitempty"`
 
 	// Job selects the deliveries that the job with this id has changed. With Skipped, it selects the deliveries that the

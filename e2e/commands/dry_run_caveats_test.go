@@ -85,3 +85,13 @@ func TestTheDryRunOfARetryWarnsOfTimeouts(t *testing.T) {
 		}
 	}
 }
+
+// The notice was written before the new handler took the name.
+func TestTheDryRunOfAReplayToANamesakeNamesTheRightCommand(t *testing.T) {
+	t.Parallel()
+	i := rig.NewWorld(t).Start(t)
+	rig.RegisterShop(t, i)
+	rig.RegisterHandler(t, i, "app", rig.NewDownstream(t, nil).URL, nil)
+	i.Expect(t, 0, "replay --handler app --status DISCARDED --to-handler app --dry-run",
+		"inboxd replay --missed --status DISCARDED --to-handler app")
+}

@@ -34,26 +34,27 @@ var stories = []story{
 	{name: "overtaken-in-outage", play: orderBreaksAfterAnOutage, loses: true, commandsRepair: true},
 	{name: "paused", play: failingHandlerIsPaused, loses: true, commandsRepair: true},
 	{name: "disabled", play: sourceIsEnabledAgain, loses: true, commandsRepair: true},
-	{name: "other-secret", play: providerCorrectsItsSecret, loses: true, says: []string{"20 requests", "send them again"}},
+	{name: "other-secret", play: providerCorrectsItsSecret, loses: true, says: []string{"20 requests", "resend them"}},
 	{name: "oversized", play: eventIsTooLarge, loses: true, says: []string{"too_large", "--body-limit"}},
 	{
 		name: "unspooled", install: withOwnRole, play: databaseIsDown, loses: true,
-		says: []string{"source unspooled", "accept writes. Unless the provider has retried, let it send them again"},
+		says: []string{"source unspooled", "accept writes. If the provider sent them and hasn't retried"},
 	},
 
 	// In these stories, the trace of the missing events ends before the incident does.
 	{
 		name: "burst", install: withSmallQuarantine, play: wrongSecretMeetsABurst, loses: true,
-		says: []string{"no copy of 15 requests", "send them again"},
+		says: []string{"no copy of 15 requests", "resend them"},
 	},
 	{name: "expired", play: refusedRequestsExpire, loses: true, says: []string{"no copy of 2 requests"}},
 	{name: "recreated", play: sourceIsDeleted, loses: true, says: []string{"no copy of 2 requests"}},
 	{name: "filtered", play: filteringHandlerIsDeleted, loses: true, says: []string{"its expression failed"}},
 	{
 		name: "restarted", install: withOwnRole, play: instanceRestartsInAnOutage, loses: true,
-		says: []string{"unavailable from", "send them again"},
+		says: []string{"unavailable from", "resend them"},
 	},
 	{name: "renamed", play: handlerIsReplaced, loses: true, commandsRepair: true, says: []string{"2 deliveries"}},
+	{name: "reborn", play: handlerIsCreatedAgain, loses: true, commandsRepair: true, says: []string{"2 deliveries"}},
 }
 
 const otherSecret = "whsec_C3nV8kQ2wXr7TjB5mLd9ZsF4hPy6GaE1"

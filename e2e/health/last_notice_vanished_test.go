@@ -93,8 +93,8 @@ func instanceRestartsInAnOutage(s *shop) {
 	}
 }
 
-// handlerIsReplaced has a history, which the repair must not send again.
-func handlerIsReplaced(s *shop) {
+// failAfterAHistory lets the app accept an event first, which the repair must not send again.
+func (s *shop) failAfterAHistory() {
 	s.sendUntilStored("sub_a", "active")
 	s.fail()
 	s.Cleanup(func() {
@@ -102,6 +102,17 @@ func handlerIsReplaced(s *shop) {
 			s.Errorf("the app has got the earlier event %d times, want once", got)
 		}
 	})
+}
+
+func handlerIsCreatedAgain(s *shop) {
+	s.failAfterAHistory()
+	s.run("handlers delete NAME")
+	s.down.Store(false)
+	s.run("handlers create NAME --source NAME --to " + s.app)
+}
+
+func handlerIsReplaced(s *shop) {
+	s.failAfterAHistory()
 
 	// The story's placeholder NEW stands for this handler.
 	s.in.Command(s.T, 0, "connect", "stripe", "--source", s.name, "--name", s.newHandler(), "--to", s.app+"/new")

@@ -15,17 +15,20 @@ func TestAlarmOfAPredecessor(t *testing.T) {
 	t.Parallel()
 	stopped := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	for name, test := range map[string]struct {
-		stoppedAt time.Time
-		sawOutage bool
-		want      []int64
+		stoppedAt             time.Time
+		sawOutage, hasNoSpool bool
+		want                  []int64
+		needsAction           bool
 	}{
-		"there is none":                     {time.Time{}, true, nil},
-		"this instance began in the outage": {stopped, true, []int64{1, 2}},
-		"this instance began after it":      {stopped, false, []int64{2}},
+		"there is none":                     {time.Time{}, true, true, nil, false},
+		"this instance began in the outage": {stopped, true, false, []int64{1, 2}, false},
+		"and has no spool":                  {stopped, true, true, []int64{1, 2}, true},
+		"this instance began after it":      {stopped, false, true, []int64{2}, false},
 	} {
 		told := make(chan int64, 10)
 		alarm := &health.Alarm{
 			Failure:     func() (tally.Failure, bool) { return tally.Failure{}, false },
+			Refuses:     func() bool { return test.hasNoSpool },
 			Clock:       func() time.Time { return stopped.Add(time.Hour) },
 			Predecessor: func() (time.Time, bool, bool) { return test.stoppedAt, test.sawOutage, true },
 			Handlers: func(inbox.Notice) []*inbox.Handler {
@@ -33,8 +36,8 @@ func TestAlarmOfAPredecessor(t *testing.T) {
 			},
 			Send: func(_ context.Context, h *inbox.Handler, _ int64, n inbox.Notice) error {
 				told <- h.ID
-				if n.Type != inbox.NoticeIncidentClosed {
-					t.Errorf("%s: the notice is %s", name, n.Type)
+				if n.Type != inbox.NoticeIncidentClosed || n.NeedsAction != test.needsAction {
+					t.Errorf("%s: the notice is %+v", name, n)
 				}
 				return nil
 			},

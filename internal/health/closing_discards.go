@@ -2,6 +2,7 @@ package health
 
 import (
 	"slices"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -30,25 +31,20 @@ func (w *Watcher) discardsOf(handler int64, latest *Assessed) []tally.Leftover {
 	}
 	d := latest.Discards[at]
 
-	commands := []string{tally.ReplayDiscards(d.Handler) + " --dry-run"}
-	if slices.ContainsFunc(w.cfg.Snapshot().Handlers, func(h *inbox.Handler) bool { return h.Name == d.Handler }) {
-		// No filter selects the deleted handler any more. Without a time, the new one would get the whole history again.
-		commands = []string{
-			"inboxd messages list --status DISCARDED",
-			"inboxd replay --missed --to-handler " + d.Handler + " --from TIME-OF-THE-OLDEST --dry-run",
-		}
-	}
-	return []tally.Leftover{{Text: discardText(d), Commands: commands}}
+	hasName := func(h *inbox.Handler) bool { return h.Name == d.Handler }
+	replay := tally.ReplayDiscards(d.Handler, slices.ContainsFunc(w.cfg.Snapshot().Handlers, hasName))
+	return []tally.Leftover{{Text: discardText(d), Commands: []string{replay + " --dry-run"}}}
 }
 
 // skippedByDeleted returns a leftover if the expression of a deleted handler has failed during its incident. That
 // finding has ended with the handler.
-func skippedByDeleted(i *Incident) []tally.Leftover {
+func skippedByDeleted(i *Incident, began time.Time) []tally.Leftover {
 	if !i.hadFinding("expression_failed") {
 		return nil
 	}
 	return []tally.Leftover{{
 		Text: "The handler " + i.Name + " was deleted, and never got the messages on which its expression failed. " +
-			"You can replay them to another handler.",
+			"The replay also repeats those that it got meanwhile.",
+		Commands: []string{"inboxd replay --missed --to-handler NEW --from " + formatTime(began) + " --dry-run"},
 	}}
 }

@@ -76,11 +76,12 @@ func (o *outage) uncounted() []tally.Leftover {
 	if !o.restarted || hasSpool {
 		return nil
 	}
-	return []tally.Leftover{{
-		Text: fmt.Sprintf("The database was unavailable from %s to %s. An instance started meanwhile, so inboxd couldn't "+
-			"count the requests that got 503.", formatTime(o.since), formatTime(o.until)),
-		NeedsResend: true,
-	}}
+	return []tally.Leftover{{Text: uncountedText(o.since, o.until), NeedsResend: true}}
+}
+
+func uncountedText(since, until time.Time) string {
+	return fmt.Sprintf("The database was unavailable from %s to %s. An instance started meanwhile, so inboxd couldn't "+
+		"count the requests that got 503.", formatTime(since), formatTime(until))
 }
 
 const countSpooled = `

@@ -228,6 +228,32 @@ func TestReplayOfMissedMessages(t *testing.T) {
 	f.CheckClean(t)
 }
 
+func TestReplayOfWhatADeletedHandlerHasMissed(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	other := f.AddHandler(t, "other")
+	f.ReadVersion(t)
+	elsewhere := f.NewMessage("discarded elsewhere")
+	elsewhere.Routes[0].HandlerID = other
+	f.MustInsert(t, f.NewMessage("discarded first"), f.NewMessage("done"), elsewhere, f.NewMessage("discarded last"))
+	f.Exec(t, `
+WITH ended AS (DELETE FROM delivery RETURNING *)
+INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, result)
+SELECT id, handler_id, e.source_id, e.received_at, now(), nextval('claim_fence'), replay_no,
+       CASE message_id WHEN 'done' THEN 'DONE' ELSE 'DISCARDED' END
+FROM ended AS e JOIN inbox_message USING (id)`)
+	f.Exec(t, `UPDATE handler SET deleted_at = now() WHERE id = $1`, f.HandlerID)
+	successor := f.AddHandler(t, "successor")
+	f.Exec(t, `UPDATE handler SET sources = '{shop}' WHERE id = $1`, successor)
+
+	filter := inbox.Filter{Missed: true, Status: inbox.Discarded}
+	f.RunJob(t, f.MustCreateJob(t, inbox.Job{Action: inbox.JobReplay, ToHandler: successor, Filter: filter}).ID, 1)
+	got := f.Texts(t, `SELECT message_id FROM delivery JOIN inbox_message USING (id) ORDER BY 1`)
+	if want := []string{"discarded first", "discarded last"}; !slices.Equal(got, want) {
+		t.Errorf("the successor gets %q, want %q", got, want)
+	}
+}
+
 // BenchmarkJobOutcome reads the outcome of a job whose million deliveries have all failed again, so each read counts.
 func BenchmarkJobOutcome(b *testing.B) {
 	url := pgtest.New(b).URL

@@ -56,3 +56,12 @@ func (db *DB) missedItems(ctx context.Context, m *inbox.MessageState, h *inbox.H
 		Stopped: stopped[inbox.DeliveryID{Message: m.ID, Handler: h.ID}],
 	}}, nil
 }
+
+// wasDiscardedAtDeleted reports whether the message has a discarded delivery to a handler that no longer exists. No
+// filter can name that handler if a new one has its name.
+func wasDiscardedAtDeleted(m *inbox.MessageState, registered []*inbox.Handler) bool {
+	return slices.ContainsFunc(m.Deliveries, func(d inbox.DeliveryState) bool {
+		exists := slices.ContainsFunc(registered, func(h *inbox.Handler) bool { return h.ID == d.DeliveryID.Handler })
+		return d.Status == inbox.Discarded && !exists
+	})
+}

@@ -61,7 +61,12 @@ func (db *DB) selectForJob(
 		if filter, err = db.missedFilter(ctx, filter, registered[at]); err != nil {
 			return s, err
 		}
-		itemsOf = func(m *inbox.MessageState) ([]inbox.JobItem, error) { return db.missedItems(ctx, m, registered[at]) }
+		itemsOf = func(m *inbox.MessageState) ([]inbox.JobItem, error) {
+			if filter.Status == inbox.Discarded && !wasDiscardedAtDeleted(m, registered) {
+				return nil, nil
+			}
+			return db.missedItems(ctx, m, registered[at])
+		}
 	}
 	take := func(m *inbox.MessageState) bool {
 		if m.Erased() {

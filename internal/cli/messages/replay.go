@@ -22,7 +22,7 @@ type ReplayCommand struct {
 	Failed     bool                    `help:"Select the failed and parked deliveries: all of them, or those of the message or the filter flags. A handler that has accepted a message doesn't get it again."`
 	ToHandler  []string                `placeholder:"NAME,…" help:"Deliver only to these handlers. With filter flags, give just one. If --handler names another handler, its messages are sent to this handler, except those that this handler already received."`
 	Status     *client.JobFilterStatus `placeholder:"S" help:"Status of the messages to replay: FAILED, MANUAL_REQUIRED (parked), DONE, DISCARDED, UNROUTED or DUPLICATE. FAILED is the same as --failed. With a time of delivery, the default is DONE."`
-	Missed     bool                    `help:"Select stored messages that match the handler in --to-handler and that it has never received."`
+	Missed     bool                    `help:"Select stored messages that match the handler in --to-handler and that it has never received. With --status DISCARDED, only those that were discarded at a deleted handler."`
 	OutOfOrder bool                    `help:"Select the messages that restore the order at the handler in --handler, after the finding order_broken."`
 	filters.Set
 	jobFlags
@@ -39,13 +39,14 @@ func (cmd *ReplayCommand) Validate() error {
 	many := !reflect.DeepEqual(cmd.Set, filters.Set{}) || cmd.All || cmd.Pace > 0 ||
 		cmd.Detach || cmd.Status != nil || cmd.Missed || cmd.OutOfOrder
 	impliesStatus := cmd.Missed || cmd.OutOfOrder || cmd.DeliveredFrom != nil || cmd.DeliveredTo != nil
+	hasOtherStatus := cmd.Status != nil && *cmd.Status != client.JobFilterStatusDISCARDED
 	switch {
 	case cmd.Message == "" && !many:
 		return fmt.Errorf("%w, or --failed for all that has failed", errIDOrFilter)
 	case cmd.Message != "" && many:
 		return errIDOrFilter
-	case cmd.Missed && (cmd.Status != nil || len(cmd.ToHandler) != 1):
-		return errors.New("--missed needs exactly one --to-handler, and can't be combined with --status")
+	case cmd.Missed && (hasOtherStatus || len(cmd.ToHandler) != 1):
+		return errors.New("--missed needs exactly one --to-handler, and can't be combined with --status, except DISCARDED")
 	case cmd.OutOfOrder && (cmd.Handler == nil || cmd.Status != nil):
 		return errors.New("--out-of-order needs --handler, and can't be combined with --status")
 	case many && cmd.Status == nil && !impliesStatus:

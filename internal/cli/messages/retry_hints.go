@@ -10,6 +10,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
@@ -23,6 +24,7 @@ func explainEmptySelection(c *cli.IO, job client.NewJob, plan client.JobPlan) {
 	}
 	if len(plan.Instead) == 0 {
 		fmt.Fprintln(c.Err, "No deliveries were selected.")
+		hintNamesake(c, job)
 		return
 	}
 	var unfinished []string
@@ -48,6 +50,17 @@ func explainEmptySelection(c *cli.IO, job client.NewJob, plan client.JobPlan) {
 	fmt.Fprintln(c.Err, "To retry the failed deliveries now: "+retryCommand+filterArguments(job.Filter))
 	if ends := job.Action == client.NewJobActionDiscard || job.Action == client.NewJobActionDone; ends {
 		fmt.Fprintf(c.Err, "To end them instead: inboxd deliveries %s%s\n", job.Action, filterArguments(job.Filter))
+	}
+}
+
+// hintNamesake is for the advised replay of a deleted handler's deliveries, after a new handler has taken its name.
+func hintNamesake(c *cli.IO, job client.NewJob) {
+	f := job.Filter
+	if f.Status == nil || f.Handler == nil || job.ToHandler == nil {
+		return
+	}
+	if *f.Status == client.JobFilterStatusDISCARDED && *f.Handler == *job.ToHandler {
+		fmt.Fprintln(c.Err, "For those of a deleted handler with the same name:", tally.ReplayDiscards(*f.Handler, true))
 	}
 }
 

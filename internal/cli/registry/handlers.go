@@ -287,7 +287,8 @@ func (cmd *handlersDelete) Run(ctx context.Context, c *cli.IO, api *client.Clien
 		discarded = "Unfinished deliveries that are discarded: " + cli.FormatCount(unfinished) + "."
 	}
 	fmt.Fprintf(c.Err, "%s Their messages are kept for at least a week. To send them to a new handler, don't delete "+
-		"their source. Give the handler another name, and run:\n    %s\n", discarded, tally.ReplayDiscards(cmd.Name))
+		"their source. Give the handler another name, and run:\n    %s\n",
+		discarded, tally.ReplayDiscards(cmd.Name, false))
 	return nil
 }
 
