@@ -217,3 +217,28 @@ test('the row of a wrong secret leads to the secret, and then to verifying again
   await page.getByRole('dialog').getByRole('button', { name: 'Verify again' }).click()
   await until(() => app.received.some(r => r.headers['inbox-message-id'] === 'm11'))
 })
+
+test('a source that would accept some refused requests leads to verifying again, despite a later refusal', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/jobs' })
+  const command = 'inboxd quarantine verify --source shop'
+  const actions = [{ label: 'Verify again', operation: 'VerifyQuarantine', method: 'POST', path: '/x', command }]
+  const about = { source: 'shop', problem: 'It is wrong.', effect: '', actions }
+  const commands = ['inboxd sources secrets add shop --secret-file -', command]
+  const items = [
+    { ...about, severity: 'error', kind: 'source_refusing', cause: 'signature_mismatch', commands },
+    { ...about, severity: 'warning', kind: 'requests_acceptable', commands: [command] }
+  ]
+  const source = { ...(await inboxd.call('GET', '/sources/shop')), health: { state: 'failing', findings: items } }
+  await page.route('**/api/v1/findings', route => route.fulfill({ json: { items } }))
+  await page.route('**/api/v1/sources/shop', route => route.fulfill({ json: source }))
+
+  for (const at of ['/', '/sources/shop']) {
+    await page.goto('/console' + at)
+    const next = page.locator('.next > .primary').first()
+    assert.equal(await next.textContent(), 'Verify again')
+    await next.click()
+    assert.doesNotMatch(await page.getByRole('dialog').innerText(), /stay refused/)
+  }
+})

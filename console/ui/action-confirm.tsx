@@ -19,7 +19,7 @@ const sends = (p: Schemas['JobPlan']): string =>
 
 // Confirm says what will happen, and then the caveats. If it has no sentences for the action, it unfolds the API's.
 export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.Element {
-  const { action: a, subject, atHandler, findings, show, changed } = run
+  const { action: a, subject, atHandler, findings, siblings, show, changed } = run
   const withHost = useWithHost()
   const job = a.operation === 'CreateJob' ? (a.body as Schemas['NewJob']) : undefined
   const repairsOrder = job?.filter.out_of_order === true
@@ -29,7 +29,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
   const plan = useLoad(dryRun, '', repairsOrder ? 10000 : 0)
   const repeats = useRetryNotes(retry && { filter: retry })
 
-  const texts = findings.map(f => textOf(a, f))
+  const texts = findings.map(f => textOf(a, f, siblings))
   const does = texts[0]?.does
   const caveats = new Set(texts.flatMap(text => text?.caveats ?? []))
   if (repairsOrder && plan.data?.hint) caveats.add(plan.data.hint)

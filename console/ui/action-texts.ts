@@ -1,7 +1,7 @@
 // What the action of a finding will do, and the caveats that bear on the decision. The API's effect is written for a
 // terminal and covers all of a finding's steps, so a dialog has its own sentences.
 import type { Schemas } from './api'
-import { needsSecret } from './finding-rows'
+import { needsSecret, somePass } from './finding-rows'
 import { series } from './lib/format'
 
 type Action = Schemas['FindingAction']
@@ -18,13 +18,13 @@ export const fixBeforeRetry =
   'Fix the cause first. A retry can’t help while a message lacks what the app needs, or doesn’t fit its queue.'
 
 // textOf returns undefined if the console has no sentences for an action, such as one of a later release.
-export function textOf(a: Action, f: Finding): ActionText | undefined {
+export function textOf(a: Action, f: Finding, siblings: Finding[]): ActionText | undefined {
   const body = a.body ?? {}
   switch (a.operation) {
     case 'CreateJob':
       return jobText(body as Schemas['NewJob'], f)
     case 'VerifyQuarantine':
-      return verifyText(f)
+      return verifyText(f, siblings)
     case 'ChangeSource':
     case 'ChangeHandler':
       return changeText(body, f)
@@ -65,11 +65,11 @@ function jobText({ action, filter }: Schemas['NewJob'], f: Finding): ActionText 
   return { caveats }
 }
 
-function verifyText(f: Finding): ActionText {
+function verifyText(f: Finding, siblings: Finding[]): ActionText {
+  const hasCause = ['source_refusing', 'gap_refused', 'queue_held'].includes(f.kind) && !somePass(siblings)
   const caveats: string[] = []
-  if (needsSecret(f)) caveats.push('They stay refused until the source has the right secret.')
-  else if (['source_refusing', 'gap_refused', 'queue_held'].includes(f.kind))
-    caveats.push('Fix the cause first, or they stay refused.')
+  if (needsSecret(f, siblings)) caveats.push('They stay refused until the source has the right secret.')
+  else if (hasCause) caveats.push('Fix the cause first, or they stay refused.')
 
   if (f.kind === 'queue_held') caveats.push('Those with a known id and a different body must be verified one by one.')
   if (f.kind === 'different_bodies') caveats.push('If the provider has only repeated an event, your app gets it twice.')

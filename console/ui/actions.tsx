@@ -90,6 +90,7 @@ export interface Run {
   subject: string
   atHandler: boolean
   findings: Array<Schemas['Finding']> // those that offer the action; the operator may not have read them
+  siblings: Array<Schemas['Finding']> // all findings of the subject
   show: (result: JSX.Element) => void
   changed: () => void
 }

@@ -15,6 +15,7 @@ export interface Row {
   key: string
   subject: Subject
   findings: Finding[] // most severe first; empty if they have ended, or if only an incident is open
+  siblings: Finding[] // all findings of its subject
   incident?: Incident
 }
 
@@ -24,8 +25,8 @@ export const subjectOf = (s: Subject): string =>
 
 // mainAction returns the action that fixes a finding. A ping fixes nothing, so it is the last choice. An alternative
 // such as "This is intended" isn't among the commands, and is never chosen: the operator should read the explanation.
-export function mainAction(f: Finding): Action | undefined {
-  if (needsSecret(f)) return undefined // verifying again can't work yet
+export function mainAction(f: Finding, siblings: Finding[]): Action | undefined {
+  if (needsSecret(f, siblings)) return undefined // verifying again can't work yet
 
   const steps = f.actions?.filter(a => f.commands.includes(a.command)) ?? []
   return steps.find(a => a.operation !== 'PingHandler') ?? steps[0]
@@ -34,15 +35,21 @@ export function mainAction(f: Finding): Action | undefined {
 export const needsHandler = (f: Finding): boolean =>
   f.source !== undefined && f.commands[0]?.startsWith('inboxd handlers create ') === true
 
+// somePass reports whether a source would now accept requests that it has refused.
+export const somePass = (siblings: Finding[]): boolean => siblings.some(f => f.kind === 'requests_acceptable')
+
 // needsSecret reports whether a source refuses requests until it gets another secret. The reason alone doesn't show
-// that, because some sources verify with keys that they fetch from their provider.
-export const needsSecret = (f: Finding): boolean =>
-  secretReasons.includes(f.cause ?? '') && f.commands.some(c => c.startsWith('inboxd sources secrets add '))
+// that, because some sources verify with keys that they fetch from their provider. If some refused requests would
+// pass now, the secret is probably right, and the latest request was a stranger's.
+export const needsSecret = (f: Finding, siblings: Finding[]): boolean =>
+  secretReasons.includes(f.cause ?? '') &&
+  !somePass(siblings) &&
+  f.commands.some(c => c.startsWith('inboxd sources secrets add '))
 
-function keyOf(f: Finding): string {
-  if (needsSecret(f)) return `${subjectOf(f)} secret`
+function keyOf(f: Finding, siblings: Finding[]): string {
+  if (needsSecret(f, siblings)) return `${subjectOf(f)} secret`
 
-  const step = mainAction(f)?.command ?? (needsHandler(f) ? f.commands[0] : f.kind)
+  const step = mainAction(f, siblings)?.command ?? (needsHandler(f) ? f.commands[0] : f.kind)
   return `${subjectOf(f)} ${step}`
 }
 
@@ -75,18 +82,22 @@ export interface Kept {
 }
 
 export function rowsOf(findings: Finding[], incidents: Incident[], kept: Record<string, Kept>): Row[] {
-  const rows: Row[] = [...Map.groupBy(findings, keyOf)].map(([key, some]) => ({
+  const findingsOf = Map.groupBy(findings, subjectOf)
+  const siblingsOf = (subject: Subject) => findingsOf.get(subjectOf(subject)) ?? []
+  const rows: Row[] = [...Map.groupBy(findings, f => keyOf(f, siblingsOf(f)))].map(([key, some]) => ({
     key,
     subject: some[0]!,
-    findings: some
+    findings: some,
+    siblings: siblingsOf(some[0]!)
   }))
   for (const [key, { subject }] of Object.entries(kept))
-    if (!rows.some(row => row.key === key)) rows.push({ key, subject, findings: [] })
+    if (!rows.some(row => row.key === key)) rows.push({ key, subject, findings: [], siblings: [] })
 
   const bySubject = Map.groupBy(rows, row => subjectOf(row.subject))
   for (const incident of incidents) {
     const row = rowFor(incident, bySubject.get(subjectOf(incident)) ?? [])
-    if (row === undefined) rows.push({ key: 'incident ' + incident.id, subject: incident, findings: [], incident })
+    if (row === undefined)
+      rows.push({ key: 'incident ' + incident.id, subject: incident, findings: [], siblings: [], incident })
     else row.incident = incident
   }
 

@@ -49,7 +49,7 @@ export function Findings(props: Props): JSX.Element {
   const listed = notesShown ? rows : rows.filter(row => !folds(row))
 
   function button(row: Row, place: number, action: Action, main: boolean): JSX.Element {
-    const { key, subject, findings } = row
+    const { key, subject, findings, siblings } = row
     const show = (result: JSX.Element) =>
       setActed(all => ({
         ...all,
@@ -60,6 +60,7 @@ export function Findings(props: Props): JSX.Element {
       subject: subject.handler ?? subject.source ?? 'inboxd',
       atHandler: subject.handler !== undefined,
       findings: findings.filter(f => f.actions?.some(a => a.command === action.command)),
+      siblings,
       show: ownJobs !== undefined && action.operation === 'CreateJob' ? () => {} : show,
       changed
     }

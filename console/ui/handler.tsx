@@ -46,7 +46,7 @@ export function HandlerPage({ name, query, me }: { name: string; query: URLSearc
   }
   const unresolved = Boolean(s?.backlog.failed.count) || parked.length > 0
   const findings = h.health?.findings ?? []
-  const offersRetry = findings.map(mainAction).some(a => a !== undefined && isRetry(a))
+  const offersRetry = findings.map(f => mainAction(f, findings)).some(a => a !== undefined && isRetry(a))
   const aboutFailures = findings.filter(f => f.cause !== undefined || f.actions?.some(isRetry))
   const retry = () => setAsk(['retry', { handler: name, failed: true }])
 

@@ -2,7 +2,7 @@
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from './api'
 import { DeleteSection } from './delete'
-import { needsSecret } from './finding-rows'
+import { needsSecret, somePass } from './finding-rows'
 import { Findings } from './findings'
 import { subscribes } from './handlers'
 import { Health } from './health'
@@ -36,7 +36,7 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
   const requests = s.provider !== 'outbox' && s.queue === ''
   const vendor = provider?.facts.vendor ?? s.provider
   const findings = s.health?.findings ?? []
-  const rowOffersSecret = findings.some(needsSecret)
+  const rowOffersSecret = findings.some(f => needsSecret(f, findings))
   const settings = (
     <>
       <div class="halves">
@@ -80,7 +80,9 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
         {me.may('admin') && !rowOffersSecret && secretReasons.includes(s.refusing?.refused_for ?? '') ? (
           <DialogButton
             label="Replace the secret"
-            dialog={close => <ReplaceSecret source={name} wrong close={close} done={source.reload} />}
+            dialog={close => (
+              <ReplaceSecret source={name} wrong={!somePass(findings)} close={close} done={source.reload} />
+            )}
           />
         ) : null}
         {me.may('operate') && requests ? <Test name={name} takers={takers} done={setTested} /> : null}
