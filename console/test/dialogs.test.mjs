@@ -113,3 +113,34 @@ test('each dialog of a retry says that the app may have done the work, only if i
     await dialog.getByText('at the handler crm').or(dialog.getByText('The handler crm')).first().waitFor()
   }
 })
+
+test('a retry may repeat the app’s work if an earlier attempt timed out', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  const crm = await handler(t, () => (crm.received.length === 1 ? new Promise(() => {}) : 503))
+  const settings = { sources: ['shop'], timeout: '3s', max_retry_count: 1, backoff_base: '1ms', breaker_failures: 0 }
+  await inboxd.call('POST', '/handlers', { name: 'crm', url: crm.url, ...settings })
+  await post(inboxd, { id: 'one', type: 'paid' })
+  const parked = await until(async () => (await inboxd.call('GET', '/deliveries?status=MANUAL_REQUIRED')).items[0])
+  assert.equal(parked.last_response_status, 503)
+
+  const page = await open(t, inboxd, { token: await inboxd.token('operate') })
+  const dialog = page.getByRole('dialog')
+  const mayRepeat = /timed out.*a retry may repeat it/
+  for (const [at, name] of [
+    ['/handlers/crm', 'Retry all'],
+    ['/parked', 'Retry 1…'],
+    ['/messages?source=shop', 'Retry…'],
+    ['/messages/' + parked.message, 'Replay…']
+  ]) {
+    await page.goto('/console' + at)
+    if (name === 'Replay…') await page.locator('.steps li').first().waitFor()
+    await page.getByRole('button', { name }).first().click()
+    await dialog.locator('footer .primary:enabled').waitFor()
+    assert.match(await dialog.innerText(), mayRepeat, at)
+  }
+
+  await page.keyboard.press('Escape')
+  assert.match(await page.locator('.delivery').innerText(), mayRepeat)
+  await lookAround(page, 'retry-hint')
+})

@@ -9,6 +9,7 @@ import { ErrorBox } from './lib/page'
 import { link } from './lib/router'
 import { Status } from './lib/status'
 import { Time } from './lib/time'
+import { RetryHint } from './retry-notes'
 import { fold, pause } from './timeline'
 
 type Delivery = Schemas['Delivery']
@@ -73,6 +74,7 @@ export function DeliveryCard({
   const seq = retried?.replay_no === d.replay_no ? retried.claim_seq : undefined
   const queued = d.status === 'PENDING' || d.status === 'WAITING'
   const waits = queued || d.status === 'FAILED'
+  const mayRetry = may && (d.status === 'MANUAL_REQUIRED' || d.status === 'FAILED')
   const detail = useLoad(
     async signal => (waits ? await call('get', '/deliveries/{id}', { path: { id: d.id }, signal }) : undefined),
     `${d.id} ${d.status} ${d.claim_seq}`,
@@ -97,7 +99,7 @@ export function DeliveryCard({
           </small>
         )}
         <span class="gap" />
-        {(d.status === 'MANUAL_REQUIRED' || d.status === 'FAILED') && may ? (
+        {mayRetry ? (
           <button
             type="button"
             class="primary"
@@ -113,7 +115,7 @@ export function DeliveryCard({
             Retry now
           </button>
         ) : null}
-        {(d.status === 'MANUAL_REQUIRED' || d.status === 'FAILED') && may ? (
+        {mayRetry ? (
           <>
             <button type="button" onClick={() => ask('done')}>
               Mark as delivered…
@@ -124,6 +126,7 @@ export function DeliveryCard({
           </>
         ) : null}
       </header>
+      {mayRetry ? <RetryHint of={d} events={events} /> : null}
       <ol class="steps">
         {steps.map((e, i) => (
           <li key={i} class={e.kind}>

@@ -12,12 +12,13 @@ import { notesOnDeliveries, RetryNotes } from './retry-notes'
 interface Props {
   id: string
   deliveries: Array<Schemas['Delivery']>
+  events: Array<Schemas['Event']>
   close: () => void
   done: () => void
 }
 
 // ReplayDialog lists the message's handlers with their statuses, and lets the user select among them.
-export function ReplayDialog({ id, deliveries, close, done }: Props): JSX.Element {
+export function ReplayDialog({ id, deliveries, events, close, done }: Props): JSX.Element {
   const withHost = useWithHost()
   const replay = (body: Schemas['Replay']) => call('post', '/messages/{id}/replay', { path: { id }, body })
   // A failing delivery isn't FAILED during an attempt. The healthy handlers must not be selected then either.
@@ -90,7 +91,7 @@ export function ReplayDialog({ id, deliveries, close, done }: Props): JSX.Elemen
         </p>
       ) : null}
       <div class="caveats">
-        <RetryNotes of={notesOnDeliveries(retried)} />
+        <RetryNotes of={notesOnDeliveries(retried, events)} />
         <ReplayNotes to={to.map(row => ({ name: row.handler, deliveries: 1, late: row.late ? 1 : 0 }))} />
       </div>
       {deliveries.some(d => !hasFailed(d.status) && !isFinished(d.status)) ? (

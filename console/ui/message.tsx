@@ -203,7 +203,13 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
         )}
       </div>
       {ask === 'replay' ? (
-        <ReplayDialog id={id} deliveries={deliveries} close={() => setAsk(undefined)} done={reload} />
+        <ReplayDialog
+          id={id}
+          deliveries={deliveries}
+          events={timeline.data?.events ?? []}
+          close={() => setAsk(undefined)}
+          done={reload}
+        />
       ) : null}
       {ask === 'erase' ? <EraseDialog target={id} close={() => setAsk(undefined)} done={reload} /> : null}
       {ask === 'curl' ? <CurlDialog deliveries={deliveries} close={() => setAsk(undefined)} /> : null}

@@ -9,7 +9,7 @@ const mayRepeat = 'The app may have done the work, so a retry may repeat it.'
 // notesOn takes undefined for what couldn't be found out.
 function notesOn(timedOut: boolean | undefined, got200: boolean | undefined): string[] {
   const failures: string[] = []
-  if (timedOut) failures.push('timed out')
+  if (timedOut) failures.push('timed out at least once')
   if (got200) failures.push('failed although the app answered 200')
   if (failures.length > 0) return [`This includes deliveries that ${failures.join(', or ')}. ${mayRepeat}`]
 
@@ -18,11 +18,27 @@ function notesOn(timedOut: boolean | undefined, got200: boolean | undefined): st
   return []
 }
 
-export const notesOnDeliveries = (failed: Array<Schemas['Delivery']>): string[] =>
+// hasTimedOut reports whether any attempt of a delivery has timed out. The events are those of its message.
+const hasTimedOut = (d: Schemas['Delivery'], events: Array<Schemas['Event']>): boolean =>
+  d.last_error_class === 'timeout' || events.some(e => e.delivery === d.id && e.class === 'timeout')
+
+export const notesOnDeliveries = (failed: Array<Schemas['Delivery']>, events: Array<Schemas['Event']>): string[] =>
   notesOn(
-    failed.some(d => d.last_error_class === 'timeout'),
+    failed.some(d => hasTimedOut(d, events)),
     failed.some(d => d.last_response_status === 200)
   )
+
+// RetryHint stands beside a button that retries one delivery without a dialog.
+export function RetryHint({
+  of: d,
+  events
+}: {
+  of: Schemas['Delivery']
+  events: Array<Schemas['Event']>
+}): JSX.Element | null {
+  if (hasTimedOut(d, events)) return <p class="hint">An attempt timed out. {mayRepeat}</p>
+  return d.last_response_status === 200 ? <p class="hint">The attempt got the status 200. {mayRepeat}</p> : null
+}
 
 // useRetryNotes returns undefined while it checks. A dialog must not act before then.
 export function useRetryNotes(retry: Retry | undefined): string[] | undefined {
@@ -31,7 +47,7 @@ export function useRetryNotes(retry: Retry | undefined): string[] | undefined {
     if (retry === undefined) return { question, notes: [] }
 
     const [timedOut, got200] = await Promise.all([
-      selects(retry, { last_error_class: 'timeout' }, signal).catch(() => undefined),
+      selects(retry, { error_class: 'timeout' }, signal).catch(() => undefined),
       selects(retry, { last_response_status: 200 }, signal).catch(() => undefined)
     ])
     return { question, notes: notesOn(timedOut, got200) }

@@ -9,8 +9,8 @@ export interface Retry {
   handlers?: string[]
 }
 
-// Failure describes a delivery's latest attempt.
-export type Failure = { last_error_class: 'timeout' } | { last_response_status: 200 }
+// Failure describes any attempt that timed out, or a latest attempt that got 200. The API can't select an earlier 200.
+export type Failure = { error_class: 'timeout' } | { last_response_status: 200 }
 
 const maxListed = 250 // for each of two statuses, because a job names at most 500 messages
 
@@ -25,6 +25,14 @@ async function selectsAny(job: Retry, signal: AbortSignal): Promise<boolean | un
 export async function selects(retry: Retry, failure: Failure, signal: AbortSignal): Promise<boolean | undefined> {
   const { all: _, ...filter } = retry.filter
   if (retry.handlers !== undefined) return await selectsAtHandlers(filter, retry.handlers, failure, signal)
+
+  // A filter describes only one of the earlier attempts, so this asks about a wider selection.
+  const { error_class = 'timeout', response_status, ...wider } = filter
+  const describesOther = error_class !== 'timeout' || response_status !== undefined
+  if ('error_class' in failure && describesOther) {
+    const found = await selectsAny({ filter: { ...wider, ...failure } }, signal)
+    return found === false ? false : undefined
+  }
 
   const contradicts = Object.entries(failure).some(
     ([name, value]) => (filter[name as keyof typeof filter] ?? value) !== value
