@@ -78,7 +78,10 @@ async function withIncidents(t, incidents, findings) {
   await page.route('**/api/v1/findings', route => route.fulfill({ json: { items } }))
   for (const name of new Set(items.map(f => f.handler))) {
     await inboxd.call('POST', '/handlers', { name, url: url + name, sources: ['code'] })
-    const health = { state: 'healthy', findings: items.filter(f => f.handler === name) }
+    const health = {
+      state: 'healthy',
+      findings: items.filter(f => f.handler === name && f.kind !== 'handler_type_doubtful')
+    }
     const json = { ...(await inboxd.call('GET', '/handlers/' + name)), health }
     await page.route('**/api/v1/handlers/' + name, route => route.fulfill({ json }))
   }
@@ -123,7 +126,10 @@ test('an incident has one line, and a subject’s latest one says what still wai
   await lines.first().getByRole('link', { name: 'Still needs you: Events came out of order' }).waitFor()
   await lookAround(page, 'incidents-closed')
   await lines.first().getByRole('button', { name: 'Deliveries are failing' }).click()
-  await page.locator('.summary').getByText('described at length').waitFor()
+  await page
+    .locator('.summary')
+    .getByText(/^While it was open: .*described at length/)
+    .waitFor()
   await page.locator('.summary').getByRole('link', { name: 'Events came out of order' }).waitFor()
   await lookAround(page, 'incidents-lines')
 
@@ -156,6 +162,35 @@ test('a problem has the same word for its severity on each page', async t => {
     }
   }
   await page.locator('header.top').getByText('To do').waitFor()
+})
+
+test('a finding that its subject’s page lacks doesn’t take the incident’s level, and links to the overview', async t => {
+  const doubtful = { severity: 'warning', kind: 'handler_type_doubtful' }
+  const failing = { severity: 'critical', kind: 'handler_failing' }
+  const page = await withIncidents(
+    t,
+    ['crm', 'books', 'tax'].map(name => ({ ...failing, handler: name })),
+    [
+      { ...doubtful, handler: 'crm' },
+      { severity: 'warning', kind: 'retry_late', handler: 'crm' },
+      { ...doubtful, handler: 'books' },
+      { severity: 'error', kind: 'breaker_open', handler: 'tax' }
+    ]
+  )
+  const late = page.getByRole('listitem', { name: 'crm: Deliveries wait for a late retry' })
+  for (const at of ['/handlers/crm', '/']) {
+    await page.goto('/console' + at)
+    await page.locator('.findings > [data-level=error]', { hasNotText: /tax|books/ }).waitFor()
+    assert.equal(await late.getAttribute('data-level'), 'error', at)
+  }
+
+  await page.goto('/console/incidents')
+  const links = page.getByRole('link', { name: 'Still needs you' })
+  await links.first().waitFor()
+  assert.deepEqual(await links.evaluateAll(all => all.map(a => [a.textContent, a.getAttribute('href')])), [
+    ['Still needs you: Deliveries wait for a late retry', '/console/handlers/crm'],
+    ['Still needs you: A type looks mistyped', '/console/']
+  ])
 })
 
 test('the settings of incidents and intended findings', async t => {

@@ -1,6 +1,6 @@
 // Turns findings and open incidents into a list of things to do, the most urgent first.
 import type { Schemas } from './api'
-import { needsAttention } from './finding-kinds'
+import { isOutsideHealth, needsAttention } from './finding-kinds'
 import { secretReasons } from './refusal-reasons'
 
 type Finding = Schemas['Finding']
@@ -108,8 +108,9 @@ export function rowsOf(findings: Finding[], incidents: Incident[], kept: Record<
 }
 
 // rowFor chooses the row that shows an incident, among those of its subject. An incident outlasts its findings by a
-// minute, and must not make an unrelated note look urgent meanwhile.
+// minute, and must not make an unrelated note look urgent meanwhile. Only the subject's health counts, so that
+// its page and the overview choose the same row.
 const rowFor = (incident: Incident, rows: Row[]): Row | undefined =>
   rows.find(row => row.findings.some(f => f.kind === incident.kind)) ??
-  rows.find(row => row.findings.some(f => f.severity !== 'note')) ??
+  rows.find(row => row.findings.some(f => f.severity !== 'note' && !isOutsideHealth(f))) ??
   rows.find(row => row.findings.length === 0)

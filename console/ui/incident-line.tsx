@@ -1,7 +1,7 @@
 // One incident in the list: a line that opens to its summary.
 import { type JSX, useState } from 'view'
 import type { Schemas } from './api'
-import { titleOf } from './finding-kinds'
+import { isOutsideHealth, titleOf } from './finding-kinds'
 import type { Level } from './finding-rows'
 import { withTimes } from './finding-text'
 import { Urgency } from './health'
@@ -15,6 +15,8 @@ type Incident = Schemas['Incident']
 const pageOf = (s: Incident | Finding): string =>
   link(s.handler ? '/handlers/' + s.handler : s.source ? '/sources/' + s.source : '/system')
 
+const pageShowing = (f: Finding): string => (isOutsideHealth(f) ? link('/') : pageOf(f))
+
 interface Props {
   of: Incident
   level: Level | 'ended'
@@ -25,7 +27,9 @@ export function IncidentLine({ of: i, level, waiting }: Props): JSX.Element {
   const [open, setOpen] = useState(false)
   const subject = i.handler ? 'Handler ' + i.handler : i.source ? 'Source ' + i.source : 'The installation'
   const impact = impactOf(i)
-  const [next] = waiting ?? []
+  const isClosed = i.closed_at !== undefined
+  // An open incident already says that its own problem needs a person.
+  const next = waiting?.find(f => isClosed || titleOf(f.kind) !== titleOf(i.kind))
   const nextTitle = next && titleOf(next.kind)
   return (
     <>
@@ -44,8 +48,8 @@ export function IncidentLine({ of: i, level, waiting }: Props): JSX.Element {
               <span>{titleOf(i.kind) ?? withTimes(i.summary)}</span>
             </button>
             {next === undefined ? null : (
-              <a class="warn" href={pageOf(next)}>
-                Still needs you{nextTitle === undefined || nextTitle === titleOf(i.kind) ? '' : ': ' + nextTitle}
+              <a class="warn" href={pageShowing(next)}>
+                Still needs you{nextTitle === undefined ? '' : ': ' + nextTitle}
               </a>
             )}
           </div>
@@ -62,7 +66,10 @@ export function IncidentLine({ of: i, level, waiting }: Props): JSX.Element {
         <tr class="summary">
           <td colSpan={6}>
             {waiting === undefined ? null : <Waiting of={waiting} />}
-            <p>{withTimes(i.summary)}</p>
+            <p>
+              {isClosed ? <b>While it was open: </b> : null}
+              {withTimes(i.summary)}
+            </p>
             {impact === '' ? null : <p class="hint">{impact}</p>}
           </td>
         </tr>
@@ -84,7 +91,7 @@ function Waiting({ of: findings }: { of: Finding[] }): JSX.Element {
       {findings.map(f => (
         <li>
           Now:{' '}
-          <a class="link" href={pageOf(f)}>
+          <a class="link" href={pageShowing(f)}>
             {titleOf(f.kind) ?? withTimes(f.problem)}
           </a>{' '}
           {(f.handler ?? f.source) ? <small>at {f.handler ?? f.source}</small> : null}

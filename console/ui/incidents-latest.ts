@@ -1,6 +1,6 @@
 // Which incidents are the latest of their subjects, and what still waits for a person after them.
 import { call, type Schemas } from './api'
-import { needsAttention } from './finding-kinds'
+import { isOutsideHealth, needsAttention } from './finding-kinds'
 import { useLoad } from './lib/load'
 
 type Incident = Schemas['Incident']
@@ -40,10 +40,12 @@ export function useLatest(shown: Incident[], filter: Filter, omitsNewer: boolean
 // An outage of the installation leaves these findings at its sources.
 const leftByOutage = ['source_unstored', 'requests_not_kept']
 
-// waitingAfter returns the current findings that need a person, for a subject's latest incident.
+// waitingAfter returns the current findings that need a person, for a subject's latest incident. Those of its health
+// come first.
 export function waitingAfter(incident: Incident, findings: Finding[]): Finding[] {
   const owner = ownerOf(incident)
   const isRelated = (f: Finding) => ownerOf(f) === owner || (owner === '' && leftByOutage.includes(f.kind))
   const wasRefused = (f: Finding) => f.kind === 'requests_quarantined' && incident.kind === 'source_refusing'
-  return findings.filter(f => isRelated(f) && (needsAttention(f) || wasRefused(f)))
+  const waiting = findings.filter(f => isRelated(f) && (needsAttention(f) || wasRefused(f)))
+  return [...waiting.filter(f => !isOutsideHealth(f)), ...waiting.filter(isOutsideHealth)]
 }
