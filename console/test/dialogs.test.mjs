@@ -23,13 +23,19 @@ const cases = /** @type {Array<[string, any, ...RegExp[]]>} */ ([
   ['queue_held', verify({ held: true }), /Fix the cause first/, /one by one/],
   ['different_bodies', verify({ refused_for: 'different_body' }), /gets it twice/, /overwrite newer states/],
   ['different_bodies', change('This is intended', { ignore_different_bodies: true }), /needs none of them/],
-  ['different_bodies', change('Deliver each version', { settings: {} }), /once for each version/],
+  [
+    'different_bodies',
+    change('Deliver each version', { settings: {} }),
+    /once for each version/,
+    /only if two endpoints/
+  ],
   ['gap_missing', request('Take them in', 'CreateGapCheck', { store: true }), /overwrite newer states/, /dismiss them/],
   ['gap_unchecked', request('Dismiss', 'DismissGaps'), /provider’s records first/],
   ['outbox_away', change('Disable', { enabled: false }), /Subscribe its handlers to the older source/],
-  ['source_disabled', change('Enable', { enabled: true }), /dead-letter queue/],
+  ['source_disabled', change('Enable', { enabled: true }), /stay in the quarantine\.\n/],
+  ['handler_paused', request('Resume', 'ResumeHandler'), /its 11 waiting deliveries/],
   ['messages_unrouted', replay({ filter: { source: 'shop', status: 'UNROUTED' } }), /ignore their types/],
-  ['messages_unrouted', change('Ignore these types', { ignore_unrouted: ['a.b'] }), /a\.b/, /stay undelivered/],
+  ['messages_unrouted', change('Ignore these types', { ignore_unrouted: ['a.b'] }), /a\.b/, /11 messages undelivered/],
   ['expression_failed', replay({ to_handler: 'crm', filter: { missed: true } }), /Correct the expression first/]
 ])
 
@@ -41,9 +47,10 @@ test('a dialog has its own sentence and the caveats, and folds the finding’s t
   const effect = 'Run `inboxd doctor --production`.'
   const later = /** @type {[string, any]} */ (['of_a_later_release', request('Mend', 'MendSource')])
   const items = [...cases, later].map(([kind, action], n) => {
-    const steps = { commands: [action.command], actions: [action] }
+    const steps = { commands: [action.command], actions: [action], count: { count: 11 } }
     return { severity: 'warning', kind, source: 'in' + n, problem: 'It is wrong.', effect, ...steps }
   })
+  await shop(inboxd, items.find(f => f.kind === 'source_disabled')?.source)
   await page.route('**/api/v1/findings', route => route.fulfill({ json: { items } }))
   await page.goto('/console/')
 
@@ -55,6 +62,7 @@ test('a dialog has its own sentence and the caveats, and folds the finding’s t
       .click()
   for (const [n, [kind, action, ...wanted]] of cases.entries()) {
     await ask(n)
+    await dialog.locator('footer .primary:enabled').waitFor()
     const text = await dialog.innerText()
     for (const want of wanted) assert.match(text, want, `${kind}: ${action.label}`)
     assert.doesNotMatch(text, /--|`|It is wrong/)
@@ -108,6 +116,7 @@ test('each dialog of a retry says that the app may have done the work, only if i
     if (n > 1) continue
 
     assert.match(text, /Fix the cause first/)
+    assert.doesNotMatch(text, /queue/)
     await lookAround(page, 'dialog-retry-' + n)
     await dialog.getByText('Details', { exact: true }).click()
     await dialog.getByText('at the handler crm').or(dialog.getByText('The handler crm')).first().waitFor()

@@ -58,6 +58,10 @@ test('an operator enters a key, finds missing events and takes them in', async t
 
   await section.getByRole('button', { name: 'Check now…' }).click()
   await dialog.getByLabel('Span').selectOption('the last day')
+  await dialog.getByLabel('Missing events').selectOption('store')
+  await dialog.locator('.caveats').getByText('overwrite newer states').waitFor()
+  await dialog.getByLabel('Missing events').selectOption('report')
+  await dialog.getByText('overwrite newer states').waitFor({ state: 'detached' })
   await dialog.getByRole('button', { name: 'Check', exact: true }).click()
   await section.getByText('2 events are missing').waitFor()
   await section.getByRole('row', { name: /evt_1/ }).waitFor()

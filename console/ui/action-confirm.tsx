@@ -2,7 +2,7 @@
 import type { JSX } from 'view'
 import { textOf } from './action-texts'
 import { perform, type Run, request } from './actions'
-import type { Schemas } from './api'
+import { call, type Schemas } from './api'
 import { FindingDetails } from './finding-details'
 import { useWithHost } from './handler-host'
 import { ActionDialog } from './lib/action-dialog'
@@ -28,8 +28,14 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
   // A repair chooses its events when it starts, and deleting the app's records of them takes a while.
   const plan = useLoad(dryRun, '', repairsOrder ? 10000 : 0)
   const repeats = useRetryNotes(retry && { filter: retry })
+  const enablesSource = a.operation === 'ChangeSource' && a.body?.['enabled'] === true
+  const source = useLoad(
+    async signal =>
+      enablesSource ? await call('get', '/sources/{name}', { path: { name: subject }, signal }) : undefined,
+    subject
+  )
 
-  const texts = findings.map(f => textOf(a, f, siblings))
+  const texts = findings.map(f => textOf(a, f, siblings, source.data))
   const does = texts[0]?.does
   const caveats = new Set(texts.flatMap(text => text?.caveats ?? []))
   if (repairsOrder && plan.data?.hint) caveats.add(plan.data.hint)
@@ -38,7 +44,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
       title={`${a.label} at ${atHandler ? withHost(subject) : subject}?`}
       act={a.label}
       why={job !== undefined}
-      ready={repeats !== undefined}
+      ready={repeats !== undefined && !(enablesSource && source.busy)}
       close={close}
       onAct={reason => perform(a, reason, show, changed).then(changed)}
     >

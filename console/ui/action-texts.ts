@@ -2,10 +2,11 @@
 // terminal and covers all of a finding's steps, so a dialog has its own sentences.
 import type { Schemas } from './api'
 import { needsSecret, somePass } from './finding-rows'
-import { series } from './lib/format'
+import { plural, series } from './lib/format'
 
 type Action = Schemas['FindingAction']
 type Finding = Schemas['Finding']
+type Source = Schemas['Source']
 
 export interface ActionText {
   does?: string // absent for a job, whose sentence comes from its dry run
@@ -14,11 +15,16 @@ export interface ActionText {
 
 export const mayOverwrite = 'These events are old, so they can overwrite newer states in your app.'
 
-export const fixBeforeRetry =
-  'Fix the cause first. A retry can’t help while a message lacks what the app needs, or doesn’t fit its queue.'
+export const fixBeforeRetry = 'Fix the cause first.'
 
-// textOf returns undefined if the console has no sentences for an action, such as one of a later release.
-export function textOf(a: Action, f: Finding, siblings: Finding[]): ActionText | undefined {
+export function resumeText(f: Finding | undefined): string {
+  const waiting = f?.count?.count ? plural(f.count, 'waiting delivery') : 'waiting deliveries'
+  return `The handler gets its ${waiting}, as fast as it accepts deliveries.`
+}
+
+// textOf returns undefined if the console has no sentences for an action, such as one of a later release. Only the
+// action that enables a source needs the source.
+export function textOf(a: Action, f: Finding, siblings: Finding[], source: Source | undefined): ActionText | undefined {
   const body = a.body ?? {}
   switch (a.operation) {
     case 'CreateJob':
@@ -27,10 +33,10 @@ export function textOf(a: Action, f: Finding, siblings: Finding[]): ActionText |
       return verifyText(f, siblings)
     case 'ChangeSource':
     case 'ChangeHandler':
-      return changeText(body, f)
+      return body['enabled'] === true ? enableText(source) : changeText(body, f)
     case 'ResumeHandler':
       return {
-        does: 'The handler gets its waiting deliveries, as fast as it accepts them.',
+        does: resumeText(f),
         caveats: f.severity === 'error' ? ['inboxd has paused it. Fix the cause first, or that happens again.'] : []
       }
     case 'CreateGapCheck':
@@ -78,14 +84,16 @@ function verifyText(f: Finding, siblings: Finding[]): ActionText {
   return { does: 'inboxd verifies the quarantined requests again, and delivers those that pass.', caveats }
 }
 
+function enableText(source: Source | undefined): ActionText {
+  const does = 'The source takes messages again.'
+  if (source === undefined || source.provider === 'outbox') return { does, caveats: [] }
+  if (source.queue === '') return { does, caveats: ['The requests that it has refused stay in the quarantine.'] }
+  return { does, caveats: ['If messages have moved to the dead-letter queue, move them back afterwards.'] }
+}
+
 const maxTypes = 8
 
 function changeText(body: Record<string, unknown>, f: Finding): ActionText | undefined {
-  if (body['enabled'] === true)
-    return {
-      does: 'The source takes messages again.',
-      caveats: ['Those that it has refused stay in the quarantine, or in their queue’s dead-letter queue.']
-    }
   if (body['enabled'] === false)
     return {
       does: 'The source stops taking messages.',
@@ -104,7 +112,10 @@ function changeText(body: Record<string, unknown>, f: Finding): ActionText | und
   if (f.kind === 'different_bodies' && 'settings' in body)
     return {
       does: 'From now on, your app gets an event once for each version of the provider’s API.',
-      caveats: ['The requests in the quarantine stay there until you deliver them.']
+      caveats: [
+        'Do this only if two endpoints with different API versions send to this source.',
+        'The requests in the quarantine stay there until you deliver them.'
+      ]
     }
 
   const types = body['ignore_unrouted']
@@ -112,8 +123,9 @@ function changeText(body: Record<string, unknown>, f: Finding): ActionText | und
 
   const named = types.slice(-maxTypes).map(type => type || 'those without a type') // the new ones are last
   if (types.length > maxTypes) named.push(`${types.length - maxTypes} more`)
+  const messages = f.count === undefined ? 'these messages' : plural(f.count, 'message')
   return {
     does: `inboxd stops reporting the unrouted messages of these types: ${series(named)}.`,
-    caveats: ['These messages stay undelivered. Handlers still get the messages that they select.']
+    caveats: [`This leaves ${messages} undelivered. Handlers still get the messages that they select.`]
   }
 }

@@ -1,5 +1,6 @@
 // The page of one handler: its health and findings, above the tabs for its activity and its settings.
 import { type JSX, useState } from 'view'
+import { resumeText } from './action-texts'
 import { isRetry } from './actions'
 import { call, type Schemas } from './api'
 import { TrafficCharts } from './charts'
@@ -114,7 +115,13 @@ export function HandlerPage({ name, query, me }: { name: string; query: URLSearc
 }
 
 // Pause keeps its action while its dialog is open: a colleague may pause or resume the handler meanwhile.
-function Pause({ handler: { name, paused }, done }: { handler: Schemas['Handler']; done: () => void }): JSX.Element {
+function Pause({
+  handler: { name, paused, health },
+  done
+}: {
+  handler: Schemas['Handler']
+  done: () => void
+}): JSX.Element {
   const [verb, setVerb] = useState<'pause' | 'resume'>()
   return (
     <>
@@ -130,7 +137,7 @@ function Pause({ handler: { name, paused }, done }: { handler: Schemas['Handler'
         >
           <p>
             {verb === 'resume'
-              ? 'Waiting messages are delivered as fast as the handler accepts them.'
+              ? resumeText(health?.findings.find(f => f.kind === 'handler_paused'))
               : 'Deliveries stop within a second. Messages are kept until you resume the handler.'}
           </p>
         </ActionDialog>

@@ -1,5 +1,6 @@
 // The gap check on a source's page: up to when the source is complete, its missing events, and its API key.
 import { type JSX, useEffect, useState } from 'view'
+import { mayOverwrite } from './action-texts'
 import { call, type Schemas } from './api'
 import { withTimes } from './finding-text'
 import { ActionDialog } from './lib/action-dialog'
@@ -202,13 +203,14 @@ function Events(p: { title: string; of: Array<Schemas['GapEvent']>; total: numbe
 function NewCheck({ source, close, done }: DialogProps): JSX.Element {
   const spans = { 0: 'since the previous check', 1: 'the last day', 3: 'the last 3 days', 30: 'the last 30 days' }
   const modes = { report: 'report them', dry_run: 'only show them (dry run)', store: 'take them in and deliver them' }
+  const [mode, setMode] = useState('report')
   return (
     <ActionDialog
       title={`Check ${source.name} for missing events?`}
       act="Check"
       close={close}
       onAct={async (reason, fields) => {
-        const [days, mode] = [Number(fields.get('days')), fields.get('mode')]
+        const days = Number(fields.get('days'))
         const since = days === 0 ? {} : { since: new Date(Date.now() - days * 864e5).toISOString() }
         const body = { ...since, reason, dry_run: mode === 'dry_run', store: mode === 'store' }
         await call('post', '/sources/{name}/gaps/checks', { path: { name: source.name }, body })
@@ -224,11 +226,11 @@ function NewCheck({ source, close, done }: DialogProps): JSX.Element {
       </label>
       <label class="wide">
         Missing events
-        <select name="mode">
+        <select value={mode} onChange={e => setMode(e.currentTarget.value)}>
           <SelectOptions of={modes} />
         </select>
       </label>
-      <p class="hint">Events that you take in are old, so they can overwrite newer states in your app.</p>
+      <div class="caveats">{mode === 'store' ? <p>{mayOverwrite}</p> : null}</div>
     </ActionDialog>
   )
 }
