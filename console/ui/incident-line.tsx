@@ -60,7 +60,9 @@ export function IncidentLine({ of: i, level, waiting }: Props): JSX.Element {
         <td data-word={i.closed_at && 'closed'}>
           {i.closed_at === undefined ? <b>Still open</b> : <Time at={i.closed_at} />}
         </td>
-        <td class="number">{i.affected ? count(i.affected) : '–'}</td>
+        <td class="number" data-word={i.affected ? 'affected' : undefined}>
+          {i.affected ? count(i.affected) : '–'}
+        </td>
       </tr>
       {open ? (
         <tr class="summary">
