@@ -84,6 +84,11 @@ func TestTheDryRunOfARetryWarnsOfTimeouts(t *testing.T) {
 			t.Errorf("inboxd %s --dry-run prints %q; want a warning: %t", line, stderr, warns)
 		}
 	}
+
+	// The app may have done the work although a later attempt has failed in another way.
+	i.Expect(t, 0, "handlers change slow --timeout 2m --to "+refuses.URL+"/slow")
+	i.Expect(t, 1, "replay --failed --handler slow --wait")
+	i.Expect(t, 0, "replay --failed --handler slow --last-error-class status --dry-run", "a retry may repeat it")
 }
 
 // The notice was written before the new handler took the name.

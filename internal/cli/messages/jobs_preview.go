@@ -104,16 +104,22 @@ func hintSecondRepair(c *cli.IO, job client.NewJob, hint *string) {
 	}
 }
 
-// retriesTimeouts reports whether a dry run would retry a delivery whose last attempt has timed out. It serves a hint,
-// so it ignores errors.
+// retriesTimeouts reports whether a dry run would retry a delivery of which any attempt has timed out. If the filter has
+// a condition on attempts already, only the last one can be asked about. It serves a hint, so it ignores errors.
 func retriesTimeouts(ctx context.Context, api *client.Client, job client.NewJob) bool {
-	timeout := client.JobFilterLastErrorClassTimeout
-	selectsOtherClass := job.Filter.LastErrorClass != nil && *job.Filter.LastErrorClass != timeout
-	if job.Action != client.NewJobActionRetry || job.Handlers != nil || selectsOtherClass {
+	if job.Action != client.NewJobActionRetry || job.Handlers != nil {
 		return false
 	}
 
-	job.Filter.LastErrorClass = &timeout
+	switch f := &job.Filter; {
+	case f.ErrorClass != nil && *f.ErrorClass == client.JobFilterErrorClassTimeout:
+	case f.ErrorClass == nil && f.ResponseStatus == nil:
+		f.ErrorClass = new(client.JobFilterErrorClassTimeout)
+	case f.LastErrorClass == nil:
+		f.LastErrorClass = new(client.JobFilterLastErrorClassTimeout)
+	default:
+		return *f.LastErrorClass == client.JobFilterLastErrorClassTimeout
+	}
 	job.Filter.All = nil
 	plan, _ := client.Read[client.JobPlan](api.CreateJob(ctx, job))
 	return plan.Deliveries > 0
