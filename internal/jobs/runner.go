@@ -12,7 +12,6 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
-	"github.com/inboxd/inboxd/internal/orderbreak"
 )
 
 // Store is the database interface that Runner uses.
@@ -228,7 +227,12 @@ func (j *Runner) done(job *inbox.Job, page inbox.JobPage, moved int) {
 // messages of a key are spaced only if they wait in their lane together.
 func needsRoom(job *inbox.Job) bool {
 	makesWork := job.Action == inbox.JobRetry || job.Action == inbox.JobReplay
-	return makesWork && !orderbreak.IsRepair(job)
+	return makesWork && !isRepair(job)
+}
+
+// isRepair reports whether a job has the filter of orderbreak.RepairFilter.
+func isRepair(job *inbox.Job) bool {
+	return job.Action == inbox.JobReplay && job.Targets == nil && slices.Contains(job.Filter.Also, inbox.Discarded)
 }
 
 // fitting returns how many of the selected messages go into the next page. The page is limited to one second's worth

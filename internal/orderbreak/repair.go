@@ -1,21 +1,12 @@
 package orderbreak
 
-import (
-	"slices"
-
-	"github.com/inboxd/inboxd/inbox"
-)
+import "github.com/inboxd/inboxd/inbox"
 
 // This file writes the filter of a job that restores a handler's order, and recognizes such a job afterwards.
 
 // isRepair is true of a job j whose filter is from RepairFilter. No other job without targets has this further status.
-// Stored jobs have this form, so a new mark could only be added to it.
+// Stored jobs have this form, so a new mark could only be added to it. The package jobs recognizes it too.
 const isRepair = `j.filter @> '{"Also": ["DISCARDED"]}' AND j.filter -> 'Targets' IS NULL`
-
-// IsRepair is isRepair for a job that has been read.
-func IsRepair(j *inbox.Job) bool {
-	return j.Action == inbox.JobReplay && j.Targets == nil && slices.Contains(j.Filter.Also, inbox.Discarded)
-}
 
 // RepairFilter narrows a handler's filter to the messages that ToResend has returned.
 func RepairFilter(f inbox.Filter, messages []int64) inbox.Filter {

@@ -104,8 +104,8 @@ func hintSecondRepair(c *cli.IO, job client.NewJob, hint *string) {
 	}
 }
 
-// retriesTimeouts reports whether a dry run would retry a delivery of which any attempt has timed out. If the filter has
-// a condition on attempts already, only the last one can be asked about. It serves a hint, so it ignores errors.
+// retriesTimeouts reports whether a dry run would retry a delivery of which any attempt has timed out. If the filter
+// has a condition on attempts already, only the last one can be asked about. It serves a hint, so it ignores errors.
 func retriesTimeouts(ctx context.Context, api *client.Client, job client.NewJob) bool {
 	if job.Action != client.NewJobActionRetry || job.Handlers != nil {
 		return false
