@@ -118,7 +118,7 @@ func start(command func(port string) []string) (*Server, error) {
 	ended := make(chan error, 1)
 	go func() { ended <- process.Run() }()
 	for poll := time.Tick(100 * time.Millisecond); ; {
-		if _, err := s.ListQueues(context.Background(), &sdk.ListQueuesInput{}); err == nil {
+		if s.answers() {
 			return s, nil
 		}
 		select {
@@ -127,4 +127,13 @@ func start(command func(port string) []string) (*Server, error) {
 		case <-poll:
 		}
 	}
+}
+
+// answers reports whether the server is ready. If another program has taken the port, a request may get no answer. The
+// time limit then lets start see that the server has ended.
+func (s *Server) answers() bool {
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
+	_, err := s.ListQueues(ctx, &sdk.ListQueuesInput{})
+	return err == nil
 }
