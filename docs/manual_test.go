@@ -20,12 +20,10 @@ var (
 	codeBlocks = regexp.MustCompile("(?ms)^```.*?^```$")
 	linkTarget = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	heading    = regexp.MustCompile(`(?m)^#+ (.+)$`)
-	// movedAnchor keeps the links to a heading that has moved to another page.
-	movedAnchor = regexp.MustCompile(`(?m)^<a id="([\w-]+)"></a>$`)
-	notInSlug   = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
-	quotedWord  = regexp.MustCompile(`'[^']*'|\S+`)
-	inCode      = regexp.MustCompile("`inboxd ([^`]+)`")
-	nameInCode  = regexp.MustCompile("`([a-zA-Z][\\w./]*)`")
+	notInSlug  = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
+	quotedWord = regexp.MustCompile(`'[^']*'|\S+`)
+	inCode     = regexp.MustCompile("`inboxd ([^`]+)`")
+	nameInCode = regexp.MustCompile("`([a-zA-Z][\\w./]*)`")
 	// directModule is a module that the code imports itself, without its host and version.
 	directModule = regexp.MustCompile(`(?m)^\t(?:github\.com/)?(\S+?)(?:/v\d+)? v\S+$`)
 )
@@ -77,9 +75,6 @@ func TestManualPages(t *testing.T) {
 		}
 		for _, h := range heading.FindAllStringSubmatch(codeBlocks.ReplaceAllString(string(readFile(t, file)), ""), -1) {
 			slugs = append(slugs, strings.ReplaceAll(notInSlug.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-"))
-		}
-		for _, a := range movedAnchor.FindAllStringSubmatch(string(readFile(t, file)), -1) {
-			slugs = append(slugs, a[1])
 		}
 		known[file] = slugs
 		return slugs

@@ -25,18 +25,12 @@ export const list = (items: PhrasingContent[][]): List => ({
 /** titleOf returns the text of the first heading. */
 export const titleOf = (tree: Root): string => textOf(tree.children.find(node => node.type === 'heading'))
 
-/** isMovedAnchor recognizes <a id="…"></a>, which keeps the links to a heading that has moved to another page. */
-const isMovedAnchor = (open: RootContent, close?: RootContent): boolean =>
-  open.type === 'html' && /^<a id="[\w-]+">$/.test(open.value) && close?.type === 'html' && close.value === '</a>'
-
 /**
- * escapeHtml removes comments, and turns all other HTML into text, except <br> and moved anchors. Vue would read <name>
- * as an element.
+ * escapeHtml removes comments, and turns all other HTML into text, except <br>. Vue would read <name> as an element.
  */
 export function escapeHtml(tree: Root): void {
   visit(tree, 'html', (node, index, parent) => {
     if (parent === undefined || index === undefined || node.value === '<br>') return
-    if (isMovedAnchor(node, parent.children[index + 1])) return [SKIP, index + 2]
     const value = node.value.replace(/<!--.*?-->/gs, '').trim()
     if (value === '') {
       parent.children.splice(index, 1)

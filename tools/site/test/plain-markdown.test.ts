@@ -12,7 +12,6 @@ for (const [markdown, html] of [
   ['The key is {json:id}', 'The key is {json:id}'],
   ['{{ a }} and `{{ b }}`', '&#123;&#123; a }} and <code>&#123;&#123; b }}</code>'],
   ['Use <name> here<br>now', 'Use &lt;name&gt; here<br>now'],
-  ['<a id="old"></a>\nText', '<a id="old"></a>\nText'],
   ['<a href="x">a</a>', '&lt;a href=&quot;x&quot;&gt;a&lt;/a&gt;'],
   ['<name>', '&lt;name&gt;'],
   ['a:smile:b :x:', 'a:smile:b :x:'],
