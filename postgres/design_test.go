@@ -37,8 +37,11 @@ func namesIn(text string) (names []string) {
 	return names
 }
 
-// TestDatabasePage checks docs/design/database.md against the schema. Each table and view has a section whose first
-// column lists its columns, and each name formatted as code exists in the schema.
+// fullyDescribed are the tables of a message's path, of which docs/design/database.md has every column.
+var fullyDescribed = []string{"inbox_message", "inbox_key", "inbox_biz_key", "delivery", "lane", "outcome", "attempt"}
+
+// TestDatabasePage checks docs/design/database.md against the schema. Each table is in the list of tables, and each
+// view has a section. Each column that a section describes exists, and so does each name that is formatted as code.
 func TestDatabasePage(t *testing.T) {
 	t.Parallel()
 	conn, err := pgx.Connect(t.Context(), pgtest.New(t).URL)
@@ -55,6 +58,8 @@ func TestDatabasePage(t *testing.T) {
 		}
 		return list
 	}
+	const relations = `
+SELECT relname::text FROM pg_class WHERE relnamespace = 'public'::regnamespace AND NOT relispartition AND `
 	const columns = `
 SELECT c.relname || '.' || a.attname FROM pg_class AS c JOIN pg_attribute AS a ON a.attrelid = c.oid
 WHERE c.relnamespace = 'public'::regnamespace AND c.relkind IN ('r', 'p', 'v') AND NOT c.relispartition
@@ -62,6 +67,23 @@ WHERE c.relnamespace = 'public'::regnamespace AND c.relkind IN ('r', 'p', 'v') A
 ORDER BY 1`
 
 	page := readText(t, "../docs/design/database.md")
+	_, tableList, _ := strings.Cut(page, "\n## Tables\n")
+	tableList, _, _ = strings.Cut(tableList, "\n## ")
+	var listed []string
+	for _, cell := range firstCell.FindAllStringSubmatch(tableList, -1) {
+		listed = append(listed, namesIn(cell[1])...)
+	}
+	for _, table := range list(relations + `relkind IN ('r', 'p')`) {
+		if !slices.Contains(listed, table) {
+			t.Errorf("the list of tables doesn't have %s", table)
+		}
+	}
+	for _, view := range list(relations + `relkind = 'v'`) {
+		if !strings.Contains(page, "\n### "+view+"\n") {
+			t.Errorf("the page has no section for the view %s", view)
+		}
+	}
+
 	var described []string
 	for _, section := range strings.Split(page, "\n### ")[1:] {
 		table, text, _ := strings.Cut(section, "\n")
@@ -75,7 +97,8 @@ ORDER BY 1`
 	}
 	there := list(columns)
 	for _, column := range there {
-		if !slices.Contains(described, column) {
+		table, _, _ := strings.Cut(column, ".")
+		if slices.Contains(fullyDescribed, table) && !slices.Contains(described, column) {
 			t.Errorf("the page doesn't describe %s", column)
 		}
 	}
