@@ -11,6 +11,7 @@ import (
 const reuseTime = time.Minute
 
 // renewed is a transport that is replaced after reuseTime, because net/http can't limit a connection's age.
+// So a busy handler opens its connections again every minute, with full TLS handshakes.
 type renewed struct {
 	build func() transport
 	clock func() time.Time

@@ -11,7 +11,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// itemOverhead is the approximate memory of a message, excluding its body.
+// itemOverhead is the approximate memory of a message, excluding its body. An empty item has only 3 bytes in the
+// request, so the body's size doesn't limit the memory of a batch.
 const itemOverhead = 1 << 10
 
 // tooManyItems is the refusal reason for a tooManyItemsError.

@@ -102,7 +102,8 @@ var errChanging = fmt.Errorf("%w: sources and handlers change faster than they c
 // committed.
 //
 // submit deliberately takes no context. net/http cancels a request's context when the sender closes its half of the
-// connection, which doesn't mean that the sender has withdrawn the message.
+// connection, which doesn't mean that the sender has withdrawn the message. So inboxd stores some messages whose
+// senders get no answer, or a 503. These senders retry, and the retry is a duplicate.
 func (c *committer) submit(s *submission, timeout <-chan time.Time) ([]inbox.Stored, error) {
 	if c.isLarge(s) {
 		return c.submitLarge(s, timeout)

@@ -33,6 +33,7 @@ const smallBody = defaultBodyLimit + 1
 //
 // Anybody can upload a body of a source's limit, because the signature can be checked only afterwards. So large uploads
 // also give way while they make progress: smaller requests get freed memory first, and abort one if they wait too long.
+// So under load, a slow sender or a large body is answered 503, and has to send the whole body again.
 type intake struct {
 	limit int64
 	used  atomic.Int64

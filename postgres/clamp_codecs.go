@@ -11,7 +11,8 @@ import (
 )
 
 // PostgreSQL can store times and numbers that JSON or Go can't represent, such as infinity. One such value would fail
-// the whole list that contains it. So the codecs in this file read them as the nearest representable value.
+// the whole list that contains it. So the codecs in this file read them as the nearest representable value. The API
+// therefore shows such a value inexactly.
 
 // lastTime is the last microsecond that RFC 3339 can represent.
 var lastTime = time.Date(9999, time.December, 31, 23, 59, 59, 999_999_000, time.UTC)

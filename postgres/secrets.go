@@ -16,6 +16,9 @@ import (
 	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
+// This package seals (encrypts) secrets on every write and decrypts them on every read. The rest of inboxd sees
+// inbox.Secret, which prints as ***.
+
 // Secrets contains what the DB needs to encrypt secrets and to resolve references to them.
 type Secrets struct {
 	Keys *seal.Keyring // if empty, no secret can be stored
@@ -38,6 +41,9 @@ func ToRead() Option { return func(db *DB) { db.readOnlyOK = true } }
 // These prefixes, followed by the row's name, are the associated data for encrypting a secret. A ciphertext that is
 // copied to another row or table can't be decrypted. The name is used instead of the id because it is known before the
 // insert, never changes, and survives a dump and restore.
+//
+// Access keys, credentials and quarantined requests have their own prefixes. inboxd doesn't notice if an old secret is
+// written back into its original row.
 const (
 	sourceSecret  = "source secret/"
 	handlerSecret = "handler secret/"

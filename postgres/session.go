@@ -94,7 +94,8 @@ func (db *DB) connected(ctx context.Context, conn *pgx.Conn) error {
 // closeIfUnconfirmed turns a commit that no standby has confirmed into an error. If the wait for synchronous standbys
 // is cancelled, PostgreSQL reports success with a warning, although a failover may lose the commit. The warning
 // arrives before the statement completes, so closing the connection makes the caller see an unknown commit result. The
-// warning is recognized by its source file, because its text may be translated.
+// warning is recognized by its source file, because its text may be translated. The commit's requests are answered
+// 503, and the connection has to be reopened.
 func closeIfUnconfirmed(conn *pgconn.PgConn, notice *pgconn.Notice) {
 	if notice.File == "syncrep.c" {
 		_ = conn.Close(context.Background())

@@ -14,6 +14,10 @@ import (
 // The deliveries of a pull handler are claimed by the same loop as all others, but only while a poll waits for them.
 // After the hand-out, a claim exists only in the database. So it uses no slot, it survives the instance, and the worker
 // can report its result to any instance.
+//
+// A worker that never answers uses no memory or connection either. But a report needs one more query, which reads the
+// claim from the delivery's row, and its result is recorded before the response. A poll's lost response costs a retry,
+// and the handler's concurrency doesn't apply.
 
 // PullStore is what pull handlers need of the database.
 type PullStore interface {

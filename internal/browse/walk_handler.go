@@ -14,6 +14,9 @@ import (
 // delivery and the index outcome_delivery have it as their second column, so PostgreSQL passes over the entries of
 // other handlers without reading their rows. LIMIT doesn't count those entries, so a window of ids bounds each
 // statement. The first window is small, because a busy handler fills a step from it with any plan.
+//
+// Behind more than maxSkipped messages, a quiet handler's first page is empty and has a cursor. The lists of attempts
+// and outcomes are ordered by time, so they still read the rows of other handlers.
 const (
 	firstWindow   = 4_000 // ids
 	windowsBy     = 8     // the factor by which each window grows

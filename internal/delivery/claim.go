@@ -56,7 +56,8 @@ ORDER BY next_retry_time, id`
 // claimSettings runs before a claim, in the same transaction. The plan is cached; see pg.KeepPlans. Bitmap scans are
 // disabled because they would fetch and sort the whole backlog for each claim. PostgreSQL prefers them after an
 // ANALYZE that ran during an uncommitted backlog and saw many pages but no rows. Sorts are disabled because
-// those statistics can also make a scan of the whole primary key look cheapest.
+// those statistics can also make a scan of the whole primary key look cheapest, if that index has fewer levels. They
+// last until the next ANALYZE, often for a minute.
 //
 // Without synchronous standbys, the commit doesn't wait for the disk. If a crash loses the claim, the delivery is
 // claimed again with a higher fence.

@@ -16,7 +16,7 @@ import (
 //
 // The statement that finishes a delivery writes the row, so only the claim's owner can. The row is read after a claim
 // has committed, so all earlier results are visible. Of concurrent deliveries, none is late when it is sent; the
-// outcome records if one was overtaken.
+// outcome records if one was overtaken. Handlers that ignore late arrivals don't pay for the lookup.
 
 // isPlausible is appended to an event time. It rejects times more than a day in the future, because such an event
 // would make all others with its key late.

@@ -19,6 +19,9 @@ import (
 // commit, so "everything after the last row" would miss transactions that commit late. The rows that a later snapshot
 // shows and an earlier one doesn't are exactly those committed in between.
 //
+// This works only for rows that are never updated, such as messages and ledgers. The id of each event contains the
+// position, so any instance can resume any stream without loss or repetition.
+//
 // A row's transaction id has no index, so the scan starts at a mark. A mark is an id and a time that precede the start
 // of every transaction that the snapshot doesn't show. Marks are one or two seconds old. A transaction that has been
 // open for longer is tracked with its own mark, and its rows are searched for once after it ends.

@@ -19,7 +19,7 @@ import (
 // A row from a slow transaction may already be older than the bound when it becomes visible. So the statement receives
 // the transactions that were running at the previous poll, each with its earliest possible write time. If one of them
 // has ended, the scan starts at that time. Thus no row is missed, and no row that was written after the slow commit
-// overtakes it.
+// overtakes it. The relay never waits for a slow transaction, but each claim transfers a list of transactions.
 //
 // Ordered tasks are claimed only by the leader, only if its lease outlasts the claims, and only if no new row needs
 // repair (see postgres_repair.go).
