@@ -19,7 +19,7 @@ type CheckCount struct {
 
 // CheckViolation is an invariant that some rows violate.
 type CheckViolation struct {
-	Invariant string   // its letter and text, as in docs/design/states.md
+	Invariant string   // its letter and text
 	Rows      int64    // the number of violating rows
 	Examples  []string // up to five of their public ids
 }
@@ -38,7 +38,7 @@ UNION ALL SELECT 'deliveries due for over a minute', count(*) FROM delivery
 // invariant has a statement that returns the public ids of the violations.
 type invariant struct{ text, statement string }
 
-// columnInvariants returns invariant (m).
+// columnInvariants returns invariant (m). It also accepts what earlier releases wrote, so the tests are stricter.
 func columnInvariants() []invariant {
 	return pg.Column(delivery.ColumnRules, func(r *delivery.ColumnRule) invariant {
 		return invariant{"(m) " + r.Text, `
@@ -46,7 +46,16 @@ SELECT id || '.' || handler_id FROM delivery WHERE (` + r.Condition + ` OR ` + r
 	})
 }
 
-// invariants lists the other invariants of docs/design/states.md that can be checked in the data.
+// invariants lists the other invariants, as far as the stored rows can show a violation. Some promise more:
+//   - (c) All claims take claim_seq from one sequence, so it increases across retries, reclaims and replays.
+//   - (d) Only a result with the claim's token, or the reclaim after its lease has expired, moves a row out of
+//     PROCESSING.
+//   - (e) Every transition out of PROCESSING writes an attempt, except success and release.
+//   - (g) A 2xx means committed. A key has its message until retention removes the message.
+//   - (i) A job changes a delivery at most once.
+//   - (j) The message that reaches handlers owns the business key until all its deliveries are discarded, and keeps it
+//     if one was superseded.
+//   - (k) A superseded delivery is DISCARDED.
 var invariants = []invariant{
 	{"(a) a message has a delivery or an outcome", `
 SELECT m.id::text FROM inbox_message AS m
