@@ -116,6 +116,7 @@ func (v *verdict) leftInBacklog(s *inbox.Source, m *sourceVitals) {
 				"key have passed them, so a retry delivers them out of order.",
 		).counts(parked)
 		f.inShort(f.Problem, "Their events aren't sent until you retry them.")
+		// Late events can overwrite newer states.
 		f.addRiskyCommand(needsReader, "inboxd sources tasks retry "+s.Name+" --all")
 	}
 }
