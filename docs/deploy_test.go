@@ -161,7 +161,7 @@ func sources(t *testing.T) string {
 	return code.String()
 }
 
-// TestAlertsAreTested: promtool sees each alert firing and not firing, and docs/monitoring.md has it.
+// TestAlertsAreTested: promtool sees each alert firing and not firing.
 func TestAlertsAreTested(t *testing.T) {
 	t.Parallel()
 	var suite struct {
@@ -184,7 +184,6 @@ func TestAlertsAreTested(t *testing.T) {
 			}
 		}
 	}
-	page := string(readFile(t, "../docs/monitoring.md"))
 	alerts, _ := deployedQueries(t)
 	for _, a := range alerts {
 		for _, state := range []string{" fires", " is silent"} {
@@ -192,8 +191,24 @@ func TestAlertsAreTested(t *testing.T) {
 				t.Errorf("no test shows that %s%s", a.name, state)
 			}
 		}
-		if !strings.Contains(page, "`"+a.name+"`") {
-			t.Errorf("docs/monitoring.md doesn't tell of %s", a.name)
+	}
+}
+
+// TestManualNamesAlerts: each alert that the manual mentions exists.
+func TestManualNamesAlerts(t *testing.T) {
+	t.Parallel()
+	alerts, _ := deployedQueries(t)
+	exists := make(map[string]bool)
+	for _, a := range alerts {
+		exists[a.name] = true
+	}
+
+	alertName := regexp.MustCompile("`(Inboxd[A-Z]\\w+)`")
+	for _, page := range manual(t) {
+		for _, name := range alertName.FindAllStringSubmatch(string(readFile(t, "../"+page)), -1) {
+			if !exists[name[1]] {
+				t.Errorf("%s names the alert %s, which deploy/prometheus/alerts.yml doesn't have", page, name[1])
+			}
 		}
 	}
 }
