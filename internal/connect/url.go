@@ -23,6 +23,17 @@ func (p *Plan) urlChoice() []Choice {
 
 // URLAdvice says how the app gives the provider its URL with each payment or parcel. It is "" if apps can't do that.
 func (p *Plan) URLAdvice() string {
+	advice := "Give it the source's URL only if the app has a separate setting for notifications. Otherwise keep the " +
+		"app's URL, and let its proxy pass the provider's requests on, as docs/guides/connect-an-app.md shows."
+	if !p.scheme.CoversPath {
+		advice += " If the app adds an id to the path, that works only with --keep-path. " +
+			`An id that contains #, %, ;, ?, \ or an escaped / still gets 404.`
+	}
+	return p.URLAdviceWith(advice)
+}
+
+// URLAdviceWith is like URLAdvice, with another text in place of the advice that all such providers share.
+func (p *Plan) URLAdviceWith(shared string) string {
 	if p.setup.URLAs == "" {
 		return ""
 	}
@@ -30,12 +41,7 @@ func (p *Plan) URLAdvice() string {
 	if p.setup.OrDashboard {
 		advice = "Your app may also give the provider a URL as " + p.setup.URLAs + "."
 	}
-	advice += " Give it the source's URL only if the app has a separate setting for notifications. Otherwise keep the " +
-		"app's URL, and let its proxy pass the provider's requests on, as docs/guides/connect-an-app.md shows."
-	if !p.scheme.CoversPath {
-		advice += " If the app adds an id to the path, that works only with --keep-path. " +
-			`An id that contains #, %, ;, ?, \ or an escaped / still gets 404.`
-	}
+	advice += " " + shared
 	if name := p.scheme.Parameter; name != "" {
 		advice += " Each request needs ?" + name + "= at its end, so a proxy must add it, and the app must append nothing."
 	}

@@ -50,10 +50,11 @@ func newProviderSection(catalog *providers.Catalog, p *providers.Provider) (prov
 
 // urlNotes says how apps give the provider their URL. A note names its variants, unless it applies to all.
 func urlNotes(catalog *providers.Catalog, p *providers.Provider) (notes []string) {
+	const shared = "See [which URL to give it](#a-url-from-the-app)."
 	variants := map[string][]string{} // by advice
 	for _, name := range p.VariantNames() {
 		plan, err := connect.Choose(catalog, inbox.Source{Provider: p.Name, Variant: name})
-		if advice := plan.URLAdvice(); err == nil && advice != "" {
+		if advice := plan.URLAdviceWith(shared); err == nil && advice != "" {
 			variants[advice] = append(variants[advice], name)
 		}
 	}
