@@ -20,7 +20,10 @@ import (
 )
 
 // Archive is a storage location for exports. It is safe for concurrent use.
-type Archive struct{ store blob.Store }
+type Archive struct {
+	store     blob.Store
+	partBytes int // the size at which a file is full
+}
 
 // Open returns the archive at a URL, without accessing it. The URL is file:///folder or s3://bucket/prefix. An S3 URL
 // can have the parameters region, endpoint and addressing. endpoint is the http or https URL of a service other than
@@ -31,7 +34,7 @@ func Open(text string) (*Archive, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Archive{store}, nil
+	return &Archive{store: store, partBytes: partBytes}, nil
 }
 
 // Manifest describes one export of a day.

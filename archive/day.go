@@ -74,7 +74,7 @@ func textOrBytes(content []byte) (string, []byte) {
 	return "", content
 }
 
-func (w *writer) full() bool { return w.part.Len() >= partBytes }
+func (w *writer) full() bool { return w.part.Len() >= w.archive.partBytes }
 
 // flush stores the current part as a file and starts a new part.
 func (w *writer) flush(ctx context.Context) error {

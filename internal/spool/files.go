@@ -19,10 +19,7 @@ type Files struct {
 	Keys  *seal.Keyring
 }
 
-func (f Files) isFolder() bool {
-	_, ok := f.Store.(blob.Folder)
-	return ok
-}
+func (f Files) isFolder() bool { return blob.IsFolder(f.Store) }
 
 // put writes requests to a file in the folder.
 func (f Files) put(ctx context.Context, folder string, at time.Time, id string, requests []*Request) error {

@@ -166,6 +166,8 @@ func (s *Spool) report(ctx context.Context, m *tally.Spool, began time.Time) (er
 	return s.cfg.Database.Report(ctx, m, began)
 }
 
+const maxIDSize = 64
+
 // creatingID keeps two tasks from giving a new folder two ids.
 var creatingID sync.Mutex
 
@@ -175,16 +177,25 @@ func (f Files) ID(ctx context.Context) (string, error) {
 		return f.Store.String(), nil
 	}
 
-	creatingID.Lock()
-	defer creatingID.Unlock()
-
-	id, err := f.Store.Get(ctx, idName, 64)
+	id, err := f.Store.Get(ctx, idName, maxIDSize)
 	if errors.Is(err, fs.ErrNotExist) {
-		id = []byte(newID())
-		err = f.Store.Put(ctx, idName, id)
+		id, err = f.createID(ctx)
 	}
 	if err != nil {
 		return "", fmt.Errorf("read the spool's id: %w", err)
 	}
 	return inbox.ValidText(string(id)), nil
+}
+
+// createID gives a folder its id, unless another task just has.
+func (f Files) createID(ctx context.Context) ([]byte, error) {
+	creatingID.Lock()
+	defer creatingID.Unlock()
+
+	id, err := f.Store.Get(ctx, idName, maxIDSize)
+	if errors.Is(err, fs.ErrNotExist) {
+		id = []byte(newID())
+		err = f.Store.Put(ctx, idName, id)
+	}
+	return id, err
 }

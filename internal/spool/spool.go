@@ -83,7 +83,7 @@ type Spool struct {
 	wake       chan struct{} // starts a regular scan
 	awaited    chan struct{} // starts scan
 	scan       atomic.Pointer[scan]
-	committing sync.Mutex          // lets one scan commit at a time
+	committing chan struct{}       // full while a scan commits; a mutex would stop the virtual clock of tests
 	committed  sync.Map            // see isCommitted
 	reads      sync.Map            // of *sharedRead, by name
 	calls      *semaphore.Weighted // see beginCall
@@ -101,6 +101,7 @@ func New(cfg Config) *Spool {
 		cfg: cfg, metrics: newMetrics(cfg.Registerer), started: time.Now(),
 		writes: make(chan *write), stopped: make(chan struct{}), wake: make(chan struct{}, 1),
 		awaited: make(chan struct{}, 1), calls: semaphore.NewWeighted(concurrency), failing: make(map[string]*failure),
+		committing: make(chan struct{}, 1),
 	}
 	s.scan.Store(newScan())
 	s.verdict.Store(&verdict{err: errUndecided})

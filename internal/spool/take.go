@@ -185,8 +185,8 @@ func (s *Spool) commit(ctx context.Context, take Take, files []file) ([]opened, 
 		return nil, err
 	}
 
-	s.committing.Lock()
-	defer s.committing.Unlock()
+	s.committing <- struct{}{}
+	defer func() { <-s.committing }()
 	all = slices.DeleteFunc(all, func(o opened) bool { return o.absent || s.isCommitted(o.name) })
 
 	var requests []*Request

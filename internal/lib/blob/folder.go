@@ -18,10 +18,15 @@ import (
 // Folder is a Store on a file system. Its value is an absolute path.
 type Folder string
 
+const folderScheme = "file://"
+
+// IsFolder reports whether a store is a Folder, or wraps one.
+func IsFolder(s Store) bool { return strings.HasPrefix(s.String(), folderScheme) }
+
 func (f Folder) path(name string) string { return filepath.Join(string(f), filepath.FromSlash(name)) }
 
 // String implements Store.
-func (f Folder) String() string { return "file://" + filepath.ToSlash(string(f)) }
+func (f Folder) String() string { return folderScheme + filepath.ToSlash(string(f)) }
 
 // Put implements Store. It returns when the file and its name are on the disk.
 func (f Folder) Put(_ context.Context, name string, content []byte) error {
