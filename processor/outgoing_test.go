@@ -22,6 +22,7 @@ type bodyWorld struct {
 
 	building func(context.Context, *inbox.Handler) error // nil builds every body immediately
 	storing  func([]inbox.SentBody) error                // nil stores every body immediately
+	lost     bool                                        // the claims have ended, so no body is stored
 
 	sentMu sync.Mutex
 	stored []inbox.DeliveryID
@@ -53,6 +54,9 @@ func (w *bodyWorld) StoreSent(_ context.Context, bodies []inbox.SentBody) (store
 		if err := w.storing(bodies); err != nil {
 			return nil, err
 		}
+	}
+	if w.lost {
+		return nil, nil
 	}
 	w.sentMu.Lock()
 	defer w.sentMu.Unlock()
@@ -214,5 +218,35 @@ func TestSentWriterBatches(t *testing.T) {
 	third := w.add(large)
 	if first == second || second != same || same == third {
 		t.Errorf("the batches are %p, %p, %p and %p, want the middle two to be the same", first, second, same, third)
+	}
+}
+
+// TestChangesWhileABodyIsBuilt: what has allowed the attempt must still hold after the body is stored.
+func TestChangesWhileABodyIsBuilt(t *testing.T) {
+	for name, test := range map[string]struct {
+		lost, paused bool
+		want         int
+	}{
+		"nothing":               {want: 1},
+		"the claim is lost":     {lost: true},
+		"the handler is paused": {paused: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := &bodyWorld{queue: newQueue(1, 1), lost: test.lost}
+				w.building = func(_ context.Context, h *inbox.Handler) error {
+					changed := *h
+					changed.Paused = test.paused
+					w.current.Store(&inbox.Snapshot{Handlers: []*inbox.Handler{&changed}})
+					return nil
+				}
+				w.run(t, withTransform(1, "body"))
+
+				time.Sleep(time.Second)
+				if got := w.received(); len(got) != test.want {
+					t.Errorf("the handler got %q, want %d bodies", got, test.want)
+				}
+			})
+		})
 	}
 }
