@@ -573,8 +573,8 @@ func TestRetryAfterBackoff(t *testing.T) {
 	}))
 	defer srv.Close()
 	h := handlerAt(srv.URL)
-	h.Backoff = inbox.Backoff{Base: 10 * time.Second, Cap: time.Hour}
-	if r := forward(t, h); r.Delay < 40*time.Second || r.Delay > 44*time.Second {
+	h.Backoff = inbox.Backoff{Base: 10 * time.Second, Cap: time.Hour, Jitter: 0.1}
+	if r := forward(t, h); r.Delay <= 40*time.Second || r.Delay > 44*time.Second {
 		t.Errorf("delay = %v, want 40 s and jitter", r.Delay)
 	}
 }

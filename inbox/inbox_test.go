@@ -222,3 +222,12 @@ func TestRouteNotesFailures(t *testing.T) {
 		t.Errorf("without the handler that failed the headers are %q, want %q", m.Headers, headers)
 	}
 }
+
+func TestJitterIsRandom(t *testing.T) {
+	t.Parallel()
+	b := inbox.Backoff{Base: time.Hour, Cap: time.Hour, Jitter: 0.1}
+	first := b.Jittered(0)
+	if second := b.Jittered(0); second == first {
+		t.Errorf("Jittered = %s twice", first)
+	}
+}
