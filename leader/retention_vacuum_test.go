@@ -199,7 +199,7 @@ func TestRetentionArchivesFirst(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
 		f := &fakeMaintenanceStore{
-			leads: true, full: errors.New("the disk is full"), busy: "m1",
+			leads: true, full: errors.New("the disk is full"),
 			days: []inbox.ExpiredDay{expiredDay("m1"), expiredDay("o1")},
 		}
 		r := NewRetention(RetentionConfig{Store: f, Archiver: f, Leading: f.leading, Registerer: prometheus.NewRegistry()})
@@ -210,7 +210,11 @@ func TestRetentionArchivesFirst(t *testing.T) {
 			held    string
 			exports int
 			removed []string
-		}{{f.full, "m1", "archive", 0, nil}, {nil, "m1", "read", 1, nil}, {nil, "", "", 1, []string{"m1[7]", "o1[7]"}}} {
+		}{
+			{f.full, "", "archive", 0, nil}, // the partition is free, so only the archive holds it
+			{nil, "m1", "read", 1, nil},
+			{nil, "", "", 1, []string{"m1[7]", "o1[7]"}},
+		} {
 			f.change(func() {
 				f.full = hour.full
 				f.busy = hour.busy
