@@ -15,6 +15,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/processor"
 )
 
 // fakeOutbox keeps ordered tasks in memory. Tasks are claimed in order, and released tasks can be claimed again.
@@ -24,9 +25,10 @@ type fakeOutbox struct {
 	claimed map[int64]*inbox.Message
 	ended   map[int64]inbox.Verdict
 	claims  int
-	foreign bool // another instance still has an ordered task
-	lost    bool // the next claim succeeds, but its response is lost
-	endless bool // sweeps and counts exceed their time limit
+	foreign bool  // another instance still has an ordered task
+	lost    bool  // the next claim succeeds, but its response is lost
+	endless bool  // sweeps and counts exceed their time limit
+	terms   int64 // how often another instance has led in between
 	sweeps  int
 	counts  int
 }
@@ -101,9 +103,21 @@ func (f *fakeOutbox) expire() {
 	slices.SortFunc(f.waiting, func(a, b *inbox.Message) int { return int(a.ID - b.ID) })
 }
 
-func (f *fakeOutbox) Lead(context.Context, string, time.Duration) (int64, error) { return 1, nil }
-func (f *fakeOutbox) Yield(context.Context, string) error                        { return nil }
-func (f *fakeOutbox) Close()                                                     {}
+func (f *fakeOutbox) Lead(context.Context, string, time.Duration) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return 1 + f.terms, nil
+}
+
+// setForeign sets whether an ordered task has a claim that this instance doesn't know of.
+func (f *fakeOutbox) setForeign(claimed bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.foreign = claimed
+}
+
+func (f *fakeOutbox) Yield(context.Context, string) error { return nil }
+func (f *fakeOutbox) Close()                              {}
 
 func (f *fakeOutbox) Sweep(ctx context.Context, _ time.Duration, _ int) (int, error) {
 	f.sweeps++
@@ -313,6 +327,78 @@ func TestLostClaimHoldsUpItsFollowers(t *testing.T) {
 		later(2 * time.Second)
 		if to.of("a") != "a1 a2 a3" {
 			t.Errorf("stored %q, want all three in order", to.stored)
+		}
+	})
+}
+
+// A claim that has failed for the relay may still be running in the database, and commit a little later.
+func TestRunningClaimHoldsUpItsFollowers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		outbox := newFakeOutbox()
+		outbox.lost = true
+		to := &fakeInbox{accept: func(string) error { return nil }}
+		outbox.write("a1", "a2", "a3")
+		startRelay(t, outbox, to, "2")
+		later(turnEvery / 2)
+
+		outbox.setForeign(false) // no other statement sees the claim yet
+		later(processor.ClaimTimeout - turnEvery)
+		outbox.setForeign(true)
+		later(30 * time.Second)
+		outbox.expire()
+		later(2 * time.Second)
+		if to.of("a") != "a1 a2 a3" {
+			t.Errorf("stored %q, want all three in order", to.stored)
+		}
+	})
+}
+
+// Another instance has led in between, and still has an ordered task.
+func TestNewTermWaitsForTheFormerLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		outbox := newFakeOutbox()
+		to := &fakeInbox{accept: func(string) error { return nil }}
+		startRelay(t, outbox, to, "2")
+		later(time.Second)
+
+		outbox.mu.Lock()
+		outbox.terms = 2
+		outbox.foreign = true
+		outbox.mu.Unlock()
+		later(10 * time.Second)
+		outbox.write("a2")
+		later(10 * time.Second)
+		if got := to.of("a"); got != "" {
+			t.Errorf("%s has overtaken the former leader's task", got)
+		}
+
+		outbox.expire()
+		later(2 * time.Second)
+		if got := to.of("a"); got != "a2" {
+			t.Errorf("stored %q after that claim has ended, want a2", got)
+		}
+	})
+}
+
+// After a refusal, a key's events are committed one by one. If one of them fails, the rest must wait for it.
+func TestFailureAfterARefusalKeepsTheOrder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		outbox := newFakeOutbox()
+		back := time.Now().Add(commitTime + 2*time.Second)
+		to := &fakeInbox{accept: func(name string) error {
+			switch {
+			case name == "a1":
+				return inbox.ErrRefused
+			case name == "a2" && time.Now().Before(back):
+				return inbox.ErrUnavailable
+			}
+			return nil
+		}}
+		outbox.write("a1", "a2", "a3")
+		startRelay(t, outbox, to, "10")
+		later(time.Minute)
+		if got := to.of("a"); got != "a2 a3" {
+			t.Errorf("stored %q, want a2 a3", got)
 		}
 	})
 }
