@@ -65,6 +65,11 @@ func TestTake(t *testing.T) {
 	}
 	away = false
 	kept.fail = inbox.ErrUnavailable
+	for name, alone := range map[string][]inbox.QueueMessage{"unreadable": batch[2:3], "refused": batch[4:5]} {
+		if err := server.Take(t.Context(), source, alone); !errors.Is(err, inbox.ErrUnavailable) {
+			t.Errorf("without a quarantine Take = %v, and the queue would forget the %s message", err, name)
+		}
+	}
 	if err := server.Take(t.Context(), source, batch); !errors.Is(err, inbox.ErrUnavailable) {
 		t.Fatalf("without a quarantine Take = %v, and the queue would forget a message", err)
 	}
