@@ -153,3 +153,29 @@ func TestDeadlineOfSlowSenders(t *testing.T) {
 		running.Wait()
 	})
 }
+
+// TestBodyLimitOfASource: it replaces the instance's limit in both directions, whether the length is announced or not.
+func TestBodyLimitOfASource(t *testing.T) {
+	synctest.Test(t, testBodyLimitOfASource)
+}
+
+func testBodyLimitOfASource(t *testing.T) {
+	for _, limit := range []int{1000, defaultBodyLimit + 1000} {
+		source := &inbox.Source{ID: 1, Name: "shop", Provider: "none", Enabled: true, BodyLimit: int64(limit)}
+		server, router := newTestServer(t, source)
+		go server.committer.run(t.Context())
+
+		for size, want := range map[int]int{limit: http.StatusOK, limit + 1: http.StatusRequestEntityTooLarge} {
+			for _, announced := range []int{size, -1} {
+				r := httptest.NewRequest(http.MethodPost, "/in/shop", strings.NewReader(strings.Repeat("x", size)))
+				r.ContentLength = int64(announced)
+				w := httptest.NewRecorder()
+				router.ServeHTTP(w, r)
+				if w.Code != want {
+					t.Errorf("%d bytes with the length %d get %d at a limit of %d, want %d",
+						size, announced, w.Code, limit, want)
+				}
+			}
+		}
+	}
+}

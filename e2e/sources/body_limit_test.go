@@ -54,6 +54,19 @@ func TestOversizedBodies(t *testing.T) {
 			t.Errorf("%s: %d bytes were sent to a limit of 1000", name, taken)
 		}
 	}
+
+	// Any limit stops an endless body. Only the source's limit stops this one.
+	request := rig.ShopRequest(t.Context(), i.Public, "m2", []byte(strings.Repeat("x", 1001)))
+	request.ContentLength = -1
+	response, err := (&http.Client{Transport: &http.Transport{}}).Do(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = response.Body.Close()
+	if response.StatusCode != http.StatusRequestEntityTooLarge {
+		t.Errorf("1001 bytes in chunks: answered %d, want 413", response.StatusCode)
+	}
+
 	if n := i.Metric(t, "inboxd_intake_bytes"); n != 0 {
 		t.Errorf("%v bytes are still reserved", n)
 	}
