@@ -3,6 +3,7 @@ package ingest
 import (
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -157,6 +158,34 @@ func TestAccessAsItWasSaved(t *testing.T) {
 		router.ServeHTTP(w, r)
 		if w.Code != tt.want {
 			t.Errorf("%s with %s: %d, want %d", tt.path, tt.password, w.Code, tt.want)
+		}
+	}
+}
+
+// TestEachAccessCheckCounts: a request that passes all but one of a source's checks is refused.
+func TestEachAccessCheckCounts(t *testing.T) {
+	const token, allowed = "a-token-of-20-letters", "192.0.2.1:1"
+	_, router := newTestServer(t, &inbox.Source{
+		ID: 1, Name: "carrier", Provider: "none", Enabled: true,
+		AccessKeys: []inbox.AccessKey{{Secret: token}, {Username: "u", Secret: "p"}},
+		Networks:   []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")},
+	})
+	for name, test := range map[string]struct {
+		token, password, client string
+		want                    int
+	}{
+		"nothing is wrong": {token, "p", allowed, http.StatusMethodNotAllowed}, // messages come by POST
+		"the token":        {"another-of-20-letters", "p", allowed, http.StatusNotFound},
+		"the password":     {token, "q", allowed, http.StatusUnauthorized},
+		"the address":      {token, "p", "198.51.100.1:1", http.StatusForbidden},
+	} {
+		r := httptest.NewRequest(http.MethodGet, "/in/carrier/"+test.token, nil)
+		r.SetBasicAuth("u", test.password)
+		r.RemoteAddr = test.client
+		w := httptest.NewRecorder()
+		router.ServeHTTP(w, r)
+		if w.Code != test.want {
+			t.Errorf("%s: %d, want %d", name, w.Code, test.want)
 		}
 	}
 }
