@@ -102,3 +102,19 @@ func TestCurrent(t *testing.T) {
 		t.Error("Current must say whether the first key sealed it")
 	}
 }
+
+// TestEachTextHasItsOwnNonce: two texts under one nonce reveal each other in GCM, and allow forgeries.
+func TestEachTextHasItsOwnNonce(t *testing.T) {
+	entry := newEntry(t, "one")
+	seen := make(map[string]bool)
+	for range 2 { // as after a restart
+		ring := newRing(t, entry)
+		for range 2 {
+			sealed, err := ring.Seal("the text", "")
+			if err != nil || seen[sealed] {
+				t.Fatalf("Seal = %q, %v, want a new result each time", sealed, err)
+			}
+			seen[sealed] = true
+		}
+	}
+}
