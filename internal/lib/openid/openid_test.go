@@ -96,6 +96,32 @@ func (m *mockProvider) signIn(t *testing.T, claim string) (Person, error) {
 	return p.Finish(t.Context(), kept, url.Values{"state": {asked.Query().Get("state")}, "code": {"c"}})
 }
 
+// TestEachSignInHasItsOwnSecrets: a value that repeats would let one sign-in's answer finish another.
+func TestEachSignInHasItsOwnSecrets(t *testing.T) {
+	t.Parallel()
+	m := &mockProvider{issuer: "https://id.test"}
+	p := New(Config{Issuer: m.issuer, ClientID: "inboxd", Client: &http.Client{Transport: m}})
+	seen := make(map[string]bool)
+	for range 2 {
+		address, _, err := p.Begin(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		asked, err := url.Parse(address)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for _, name := range []string{"state", "nonce", "code_challenge"} {
+			value := asked.Query().Get(name)
+			if len(value) < 22 || seen[value] {
+				t.Errorf("%s is %q, want a new value of at least 128 bits", name, value)
+			}
+			seen[value] = true
+		}
+	}
+}
+
 func TestRefusedTokens(t *testing.T) {
 	t.Parallel()
 	both := []string{"inboxd", "other"}
@@ -109,6 +135,8 @@ func TestRefusedTokens(t *testing.T) {
 		{"foreign azp, one audience", object{"azp": "other"}, object{"sub": "s1"}, `azp is "other"`},
 		{"azp is a list", object{"azp": both}, object{"sub": "s1"}, "azp is"},
 		{"several audiences without azp", object{"aud": both}, object{"sub": "s1"}, "no azp"},
+		{"another nonce", object{"nonce": "other"}, object{"sub": "s1"}, "another sign-in"},
+		{"no nonce", object{"nonce": nil}, object{"sub": "s1"}, "another sign-in"},
 		{"no sub", object{"sub": nil}, object{}, "no sub"},
 		{"blank sub", object{"sub": " "}, object{"sub": " "}, "no sub"},
 		{"userinfo of another person", nil, object{"sub": "s2", "groups": "ops"}, "another person"},
