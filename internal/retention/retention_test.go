@@ -126,6 +126,81 @@ func TestRetentionBySource(t *testing.T) {
 	f.CheckClean(t)
 }
 
+// TestRetentionKeepsEveryUnfinishedStatus: neither the archive, nor a sweep, nor the removal of a day takes such a
+// message. One that finishes after the export stays too, because the archive doesn't have it.
+func TestRetentionKeepsEveryUnfinishedStatus(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.KeepOrder(t, inbox.WhenParkedSkip)
+	f.Exec(t, `INSERT INTO source (name, provider, message_days, outcome_days, key_days) `+
+		`VALUES ('other', 'none', 0, 0, 0)`)
+	f.ReadVersion(t)
+	for _, id := range []string{"done", "failed", "parked", "late", "processing"} {
+		f.MustInsert(t, f.NewMessage(id))
+	}
+	claims := f.MustClaim(t, 5)
+	f.MustRecord(t, storetest.Done(claims[0]), storetest.Failed(claims[1]), storetest.Permanent(claims[2]))
+	f.MustInsert(t, f.Ordered("pending", "a"), f.Ordered("waiting", "a"))
+	if got := f.Value(t, `SELECT count(DISTINCT status) FROM delivery`); got != 5 {
+		t.Fatalf("the deliveries have %d statuses, want all 5 unfinished ones", got)
+	}
+	f.Age(t, 40)
+
+	day, exported := f.ExportOldestDay(t)
+	if len(exported) != 1 || day.Whole {
+		t.Fatalf("%d messages of %+v were exported, want the finished one, and a sweep", len(exported), day)
+	}
+	late := claims[3]
+	f.MustRecord(t, storetest.Done(late))
+	sweep := func(keep []int64, want string) {
+		t.Helper()
+		day.Keep = keep
+		if err := f.SweepDay(t.Context(), &day, &inbox.Sweep{}); err != nil || f.MessageIDs(t) != want {
+			t.Fatalf("SweepDay = %v, and leaves %q, want %q", err, f.MessageIDs(t), want)
+		}
+		f.Exec(t, `DELETE FROM partition_expiry`) // the day is due again
+	}
+	const unfinished = "failed parked pending processing waiting"
+	sweep([]int64{late.Message}, "failed late parked pending processing waiting")
+	sweep(nil, unfinished)
+
+	if _, err := f.Restore(t.Context(), exported, 24*time.Hour); err != nil {
+		t.Fatal(err)
+	}
+	if err := f.SweepDay(t.Context(), &day, &inbox.Sweep{}); !errors.Is(err, inbox.ErrBusy) {
+		t.Errorf("SweepDay = %v for a day that was restored since it was listed, want %v", err, inbox.ErrBusy)
+	}
+
+	f.Exec(t, `DELETE FROM partition_expiry`)
+	f.Exec(t, `UPDATE source SET message_days = 30, outcome_days = 30, key_days = 45`)
+	if kept := f.Retain(t); !slices.Contains(kept, "inbox_message 5") || f.MessageIDs(t) != unfinished {
+		t.Errorf("the removal of the day leaves %q and keeps %q, want %q", f.MessageIDs(t), kept, unfinished)
+	}
+	f.CheckClean(t)
+}
+
+// TestKeysStayForTheirOwnSourcesPeriod: without its key, a provider's resend would be delivered again.
+func TestKeysStayForTheirOwnSourcesPeriod(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	for name, days := range map[string]int{"short": 35, "long": 45, "forever": 0} {
+		m := f.NewMessage(name)
+		m.Routes = nil
+		m.SourceID = f.Value(t, `INSERT INTO source (name, provider, key_days) VALUES ($1, 'none', $2) RETURNING id`,
+			name, days)
+		f.ReadVersion(t)
+		f.MustInsert(t, m)
+	}
+	f.Age(t, 40)
+	f.Retain(t)
+
+	f.MustSweep(t, inbox.SweptKeys, 0)
+	got := f.Texts(t, `SELECT message_id FROM inbox_key ORDER BY 1`)
+	if want := []string{"forever", "long"}; !slices.Equal(got, want) || f.MessageIDs(t) != "" {
+		t.Errorf("there are the keys %q and the messages %q, want only the keys %q", got, f.MessageIDs(t), want)
+	}
+}
+
 // TestRetentionIsResumed: an instance may be killed after any step, and rows that arrive between steps are not lost.
 func TestRetentionIsResumed(t *testing.T) {
 	t.Parallel()
