@@ -68,6 +68,16 @@ func TestTrimQuarantine(t *testing.T) {
 	f.Exec(t,
 		`UPDATE quarantine SET received_at = received_at - interval '2 hours' WHERE refused_for = 'no_message_id'`)
 	trim(wide, map[string]int{"signature_mismatch": 9})
+
+	// A queue's messages are outside the limits, and a disabled source's requests have the limits to themselves.
+	for range 3 {
+		f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "no_message_id", Held: true})
+		f.MustQuarantine(t, inbox.Quarantined{RefusedFor: inbox.SourceDisabled})
+	}
+	two := inbox.QuarantineLimits{Count: 2, Bytes: 1 << 20, Age: time.Hour}
+	trim(two, map[string]int{"signature_mismatch": 2, inbox.SourceDisabled: 2, "no_message_id": 3})
+	f.Exec(t, `UPDATE quarantine SET received_at = received_at - interval '2 hours'`)
+	trim(two, map[string]int{"no_message_id": 3})
 }
 
 // TestAcceptIsOneTransaction: storing the messages and deleting the request is atomic, even with concurrent callers.
