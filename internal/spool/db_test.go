@@ -101,3 +101,28 @@ func TestOnlyAUsersSuffixJoinsTheAddress(t *testing.T) {
 		}
 	}
 }
+
+// TestOneInstanceHasTheLease: two instances that take in one spool would break its order.
+func TestOneInstanceHasTheLease(t *testing.T) {
+	t.Parallel()
+	f := storetest.New(t)
+	db := &spool.DB{Shared: f.DB}
+	takes := func(when, id, owner string, want bool) {
+		t.Helper()
+		if got, err := db.Lease(t.Context(), id, owner, time.Hour); err != nil || got != want {
+			t.Fatalf("%s: Lease for %s = %t, %v, want %t", when, owner, got, err, want)
+		}
+	}
+
+	takes("at first", "one", "a", true)
+	takes("while a has it", "one", "b", false)
+	takes("to renew", "one", "a", true)
+	takes("for another spool", "two", "b", true)
+
+	f.Exec(t, `UPDATE spool SET lease_until = now() - interval '1 s'`)
+	takes("after it has expired", "one", "b", true)
+	takes("after a takeover", "one", "a", false)
+
+	f.Exec(t, `UPDATE spool SET lease_until = now() + interval '1 day'`)
+	takes("after the clock was set back", "one", "a", true)
+}
