@@ -30,6 +30,9 @@ func TestSentBodies(t *testing.T) {
 	var claims []inbox.Claim
 	for _, body := range []string{"first", "", "first", long} {
 		c := f.MustClaim(t, 1)[0]
+		if len(claims) > 0 && f.storeSent(t, claims[0], "too late") {
+			t.Error("the body of an ended claim was stored during another claim")
+		}
 		if body != "" && !f.storeSent(t, c, body) {
 			t.Fatal("the body of a current claim wasn't stored")
 		}

@@ -31,3 +31,20 @@ func TestRecordTwoClaimsOfOneDelivery(t *testing.T) {
 	}
 	f.CheckClean(t)
 }
+
+// TestAFormerClaimFinishesNoDeliveryInOrder: a handler that detects late arrivals has a statement of its own.
+func TestAFormerClaimFinishesNoDeliveryInOrder(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.MustInsert(t, f.NewMessage("m1"))
+	former := f.MustClaim(t, 1)[0]
+	f.MustRecord(t, storetest.Release(former))
+	f.MustClaim(t, 1)
+
+	done := storetest.Done(former)
+	done.InOrder = inbox.InOrder{Key: "cart 1", EventTime: storetest.Hour(1)}
+	recorded := f.MustRecord(t, done)[0]
+	if got := f.ReadRow(t, former.DeliveryID); !recorded.Stale || got.Status != "PROCESSING" {
+		t.Errorf("Record = %+v, and the delivery is %+v; want a stale result and PROCESSING", recorded, got)
+	}
+}
