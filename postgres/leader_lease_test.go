@@ -28,4 +28,16 @@ func TestLeadChangesHands(t *testing.T) {
 	if b, a := lead("b"), lead("a"); b != 2 || a != 0 {
 		t.Errorf("terms %d, %d, want 2 for the new leader and 0 for the old", b, a)
 	}
+
+	if err := f.Yield(t.Context(), "a"); err != nil {
+		t.Fatal(err)
+	}
+	if a := lead("a"); a != 0 {
+		t.Errorf("term %d: the old leader has released the new one's lease", a)
+	}
+
+	f.Exec(t, `UPDATE leader SET expires_at = now() - interval '1 s'`)
+	if b := lead("b"); b != 3 {
+		t.Errorf("term %d after the lease has expired, want 3", b)
+	}
 }

@@ -297,6 +297,59 @@ func testReclaim(t *testing.T, s *service) {
 	}
 }
 
+// A relay that comes back late changes nothing while another one has the task, whatever it reports.
+func TestFormerClaimChangesNothing(t *testing.T) { everywhere(t, testFormerClaimChangesNothing) }
+
+func testFormerClaimChangesNothing(t *testing.T, s *service) {
+	one := s.relay(t, "one")
+	two := s.relay(t, "two")
+	s.events(t, outbox.Event{Type: "plain"}, outbox.Event{Type: "keyed", BizKey: "1"})
+	former, _ := one.claim(t, inbox.PlainTasks, 5, time.Time{})
+	one.record(t, former, inbox.VerdictRelease)
+	two.claim(t, inbox.PlainTasks, 5, time.Time{})
+
+	for _, verdict := range []inbox.Verdict{
+		inbox.VerdictDone, inbox.VerdictRetry, inbox.VerdictPermanent, inbox.VerdictRelease,
+	} {
+		recorded := one.record(t, former, verdict)
+		left := s.tasks(t, `status`)
+		if !slices.Equal(recorded, []inbox.Recorded{{Stale: true}, {Stale: true}}) || left != "PROCESSING, PROCESSING" {
+			t.Fatalf("the verdict %v is recorded as %v, and the tasks are %q; want no change", verdict, recorded, left)
+		}
+	}
+}
+
+// Only its owner releases a lease. One that has expired starts a new term, even for the same owner.
+func TestTerms(t *testing.T) { everywhere(t, testTerms) }
+
+func testTerms(t *testing.T, s *service) {
+	r := s.relay(t, "one")
+	lead := func(owner string) int64 {
+		t.Helper()
+		term, err := r.Lead(t.Context(), owner, time.Hour)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return term
+	}
+
+	first := lead("one")
+	if err := r.Yield(t.Context(), "two"); err != nil {
+		t.Fatal(err)
+	}
+	if term := lead("two"); term != 0 {
+		t.Errorf("term %d: an instance has released another's lease", term)
+	}
+	if term := lead("one"); term != first {
+		t.Errorf("renewed as term %d, want %d", term, first)
+	}
+
+	s.run(t, `UPDATE shop.outbox_relay SET expires_at = now() - interval '1 s'`)
+	if term := lead("one"); term != first+1 {
+		t.Errorf("term %d after the lease has expired, want %d", term, first+1)
+	}
+}
+
 // One of a batch isn't reported, since the relay dies: it alone is relayed again.
 func TestOneOfABatchIsLost(t *testing.T) { everywhere(t, testOneOfABatchIsLost) }
 
