@@ -2,6 +2,8 @@ package receiver_test
 
 import (
 	"bytes"
+	"crypto/hmac"
+	"crypto/sha256"
 	"database/sql"
 	"encoding/base64"
 	"errors"
@@ -103,6 +105,27 @@ func TestRead(t *testing.T) {
 	}
 	if _, err := receiver.Read(delivery(t, secret, now, 0), ""); err == nil || strings.Contains(err.Error(), "signature") {
 		t.Errorf("Read with an empty secret = %v, want an error about the secret", err)
+	}
+}
+
+// TestSignedBytesCantBeSplitAgain: the id, the timestamp and the body are signed with periods between them. If a body
+// begins with a time and a period, the same bytes are also a request with a longer id and a shorter body.
+func TestSignedBytesCantBeSplitAgain(t *testing.T) {
+	now := strconv.FormatInt(time.Now().Unix(), 10)
+	mac := hmac.New(sha256.New, []byte("the handler's own secret"))
+	mac.Write([]byte("msg_7." + now + "." + now + ".rest"))
+	header := http.Header{}
+	header.Set("webhook-timestamp", now)
+	header.Set("webhook-signature", "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
+
+	header.Set("webhook-id", "msg_7")
+	if err := receiver.Verify(header, []byte(now+".rest"), secret); err != nil {
+		t.Errorf("Verify of the authentic request = %v", err)
+	}
+
+	header.Set("webhook-id", "msg_7."+now)
+	if err := receiver.Verify(header, []byte("rest"), secret); !errors.Is(err, receiver.ErrSignature) {
+		t.Errorf("Verify of the other request = %v, want %v", err, receiver.ErrSignature)
 	}
 }
 
