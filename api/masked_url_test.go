@@ -54,6 +54,14 @@ func TestChangeOfMaskedQueue(t *testing.T) {
 	if err != nil || source.SecretQueue.Reveal() != "nats://"+planted+"@a.example/?stream=b" {
 		t.Errorf("the queue has lost its token or its new stream: %v", err)
 	}
+
+	// A team can't send its handler's stored token to another queue of the broker.
+	g.must(t, 201, "POST", "/api/v1/sources", `{"name": "pay-in", "provider": "none"}`)
+	g.must(t, 201, "POST", "/api/v1/handlers",
+		`{"name": "pay-out", "sources": ["pay-in"], "url": "nats://`+planted+`@a.example/?subject=a"}`)
+	const moved = `{"url": "nats://***@a.example/?subject=b"}`
+	g.asTeam(t).must(t, 422, "PATCH", "/api/v1/handlers/pay-out", moved)
+	g.must(t, 200, "PATCH", "/api/v1/handlers/pay-out", moved)
 }
 
 // An earlier release reads the column url, so a change that repeats the URL must not mask it there.

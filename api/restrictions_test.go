@@ -83,3 +83,48 @@ func TestTeamSignsNoTextWithReference(t *testing.T) {
 		}
 	}
 }
+
+// TestChangesThatNeedTheSecretsAgain: after each of them, the caller could learn or use a secret that it doesn't have.
+func TestChangesThatNeedTheSecretsAgain(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	team := g.asTeam(t)
+	const database = "postgres://reader:" + planted + "@127.0.0.1:1/shop"
+	for n, tt := range []struct {
+		name                            string
+		by                              *gateway
+		stored, variant, secret, change string
+	}{
+		{"a token in plain text", g, "github", "", planted, `"provider": "gitlab", "variant": "secret-token"`},
+		{"from an outbox", g, "outbox", "", database, `"provider": "github"`},
+		{"to an outbox", g, "github", "", database, `"provider": "outbox"`},
+		{"a reference for another provider", team, "github", "", "env:PATH", `"provider": "bitbucket"`},
+		{"a reference for another variant", team, "gitlab", "secret-token", "env:PATH", `"variant": "system-hook"`},
+	} {
+		source := &inbox.Source{
+			Name: fmt.Sprint("pay-", n), Provider: tt.stored, Variant: tt.variant,
+			Secrets: []inbox.Secret{inbox.Secret(tt.secret)},
+		}
+		if err := g.CreateSource(t.Context(), operator, source); err != nil {
+			t.Fatal(err)
+		}
+
+		a := tt.by.send(t, "PATCH", "/api/v1/sources/"+source.Name, "{"+tt.change+"}")
+		if a.status != 422 || !strings.Contains(a.text, "must be given again") {
+			t.Errorf("%s = %d %s, want a request for the secrets", tt.name, a.status, a.text)
+		}
+	}
+}
+
+// TestTeamSubscribesOnlyToItsSources: a glob that happens to match the name of all sources, or of inboxd's own, gives
+// no access to them.
+func TestTeamSubscribesOnlyToItsSources(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	for n, tt := range []struct{ glob, source string }{{"?", "*"}, {"*", inbox.OwnSource}} {
+		scope := inbox.Scope{Sources: []string{tt.glob}, Handlers: []string{"pay-*"}}
+		team := g.as(t, inbox.OperatorToken{Name: fmt.Sprint("team", n), Role: inbox.RoleAdmin, Scope: scope})
+		team.refused(t, api.ProblemForbidden, "POST", "/api/v1/handlers",
+			`{"name": "pay-out", "url": "https://books.example/hook", "sources": ["`+tt.source+`"]}`)
+	}
+}
