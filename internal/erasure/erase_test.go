@@ -234,6 +234,33 @@ func TestEraseOtherBodies(t *testing.T) {
 	}
 }
 
+// TestEraseStaysWithinItsMessage: it includes an accepted attempt's answer, and excludes other sources' requests. It
+// changes nothing while another body under the id is unfinished.
+func TestEraseStaysWithinItsMessage(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	other := f.AddSource(t, "other")
+	f.ReadVersion(t)
+	first := f.personal("evt_1")
+	id := f.MustInsert(t, first)[0].ID
+	done := storetest.Done(f.MustClaim(t, 1)[0])
+	done.ResponseBody = []byte("welcome, " + customer)
+	f.MustRecord(t, done)
+	f.MustQuarantine(t, inbox.Quarantined{SourceID: other, RefusedFor: "signature_mismatch", Body: first.Body})
+	second := withBody(first, "second "+customer)
+	f.MustInsert(t, second.Apart(id))
+
+	_, err := f.EraseMessage(t.Context(), storetest.Operator, id, false)
+	if !errors.Is(err, inbox.ErrConflict) || f.erasedIDs(t) != "" {
+		t.Errorf("EraseMessage = %v and has erased %q, want a conflict and nothing", err, f.erasedIDs(t))
+	}
+	f.wantCustomerIn(t, "inbox_message", "outcome", "quarantine")
+
+	f.deliverAll(t)
+	f.erase(t, id, false)
+	f.wantCustomerIn(t, "quarantine")
+}
+
 // TestResendOfErased: a resend is a duplicate, and doesn't bring the data back as a different body.
 func TestResendOfErased(t *testing.T) {
 	t.Parallel()
@@ -621,5 +648,26 @@ func TestErasureThatStops(t *testing.T) {
 	}
 	if f.erasedIDs(t) != "" || f.Value(t, `SELECT count(search) FROM erasure`) != 0 {
 		t.Error("a stopped erasure has erased a message, or has kept its search")
+	}
+}
+
+// TestErasureWaitsForTheSpool: it covers a request that was acknowledged before it, and is stored after it.
+func TestErasureWaitsForTheSpool(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.Exec(t, `INSERT INTO spool (id, measured_at, files, requests, oldest_at) `+
+		`VALUES ('a', now() + interval '1 hour', 1, 1, now() - interval '1 hour')`)
+	id := f.createErasure(t, inbox.ErasureFilter{Text: customer}, true)
+	for range 5 { // more steps than an empty database needs
+		if e, err := f.AdvanceErasure(t.Context(), id); err != nil || e.Status != inbox.JobRunning {
+			t.Fatalf("AdvanceErasure = %+v, %v, want it to wait", e, err)
+		}
+	}
+
+	f.MustInsert(t, f.personal("spooled"))
+	f.Exec(t, `UPDATE spool SET files = 0, requests = 0, oldest_at = NULL`)
+	f.runErasure(t, id)
+	if got := f.erasedIDs(t); got != "spooled" {
+		t.Errorf("erased %q, want the spooled message", got)
 	}
 }
