@@ -296,6 +296,35 @@ func TestOrderThroughOutages(t *testing.T) {
 	}
 }
 
+// An instance whose probe has stood still knows nothing of an outage in that time, so it must ask the spool.
+func TestNoProbeIsASignOfTrouble(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newRig().instance(t)
+		for range 2 * troubleWindow / probeEvery {
+			if err := s.probe(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(probeEvery)
+		}
+		if s.MayOvertake(time.Second) {
+			t.Fatal("an instance sees trouble where there is none")
+		}
+
+		time.Sleep(probeValid)
+		if !s.MayOvertake(time.Second) {
+			t.Error("without a recent probe, an ordered request goes straight to the database")
+		}
+
+		if err := s.probe(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if !s.MayOvertake(time.Second) {
+			t.Error("one probe has made the instance forget the gap")
+		}
+	})
+}
+
 // Overflow on one instance reaches the others through the database within a second.
 func TestOthersLearnOfOverflow(t *testing.T) {
 	t.Parallel()
