@@ -62,7 +62,7 @@ func TestStoredSecretPlacesAreHashed(t *testing.T) {
 		}
 		items[0].FormerID = "" // only looked up
 		keys[items[0].OrderingKey] = true
-		if strings.Contains(fmt.Sprint(items), "t0ken") || items[0].Remarks == nil {
+		if strings.Contains(fmt.Sprint(items), "t0ken") || !remarksOnASecret(items[0]) {
 			t.Errorf("the message is %+v, want a remark and no token", items[0])
 		}
 	}
@@ -88,6 +88,11 @@ func TestHashedIDHasFormerID(t *testing.T) {
 			t.Errorf("%s%s: the id is %q, the former id %q", tt.header, tt.settings, item.MessageID, item.FormerID)
 		}
 	}
+}
+
+// remarksOnASecret reports whether a message says that its id, its type or a key was read from a secret.
+func remarksOnASecret(item providers.Item) bool {
+	return strings.Contains(fmt.Sprint(item.Remarks), "contains a secret")
 }
 
 // No sheet reads a secret, and no stand-in's sample holds one.
@@ -118,7 +123,7 @@ func TestSheetsKeepSecrets(t *testing.T) {
 			if _, err := own.Verify(sample); err == nil {
 				t.Errorf("%s %s: the stand-in's sample has the source's token", name, variant.Name)
 			}
-			if items, _ := standIn.Verify(sample); strings.Contains(fmt.Sprint(items[0].Remarks), "contains a secret") {
+			if items, _ := standIn.Verify(sample); remarksOnASecret(items[0]) {
 				t.Errorf("%s %s: %v", name, variant.Name, items[0].Remarks)
 			}
 		}

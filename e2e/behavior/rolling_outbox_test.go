@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/outboxreader"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
@@ -43,7 +44,9 @@ func TestRollingUpgradeOfAnOutbox(t *testing.T) {
 	s.serve()
 	stop(upgraded)
 	publish()
-	if strings.Contains(upgraded.Log(), "another installation") {
-		t.Errorf("the new instance took the old one for another installation:\n%s", upgraded.Log())
+	for _, problem := range []string{outboxreader.Held, outboxreader.Shared} {
+		if strings.Contains(upgraded.Log(), problem) {
+			t.Errorf("the new instance took the old one for another installation:\n%s", upgraded.Log())
+		}
 	}
 }

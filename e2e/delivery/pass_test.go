@@ -272,5 +272,6 @@ func TestAnOlderEventArrivesLast(t *testing.T) {
 		t.Errorf("without event times, the timeline is\n%s", out)
 	}
 	w.Exec(t, `UPDATE inbox_message SET event_time = now() - id * interval '2 s'`)
-	i.Expect(t, 0, "messages timeline "+paid, "message "+completed+", which arrived earlier but has a later event time")
+	i.Expect(t, 0, "messages timeline "+paid, "out of order",
+		"message "+completed+", which arrived earlier but has a later event time")
 }

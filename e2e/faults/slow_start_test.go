@@ -75,6 +75,9 @@ func postInBackground(t *testing.T, i *rig.Instance, source string) <-chan error
 	})
 }
 
+// taskFailed is in the log after a background task has failed, as TestRefusedLogin shows.
+const taskFailed = "a background task has failed"
+
 // TestSlowApplyHoldsMessagesBack: the schema is current, so only the gate keeps the instance from storing a message
 // before the file has created its handler.
 func TestSlowApplyHoldsMessagesBack(t *testing.T) {
@@ -119,7 +122,7 @@ handlers: [{name: books, url: "`+app.URL+`", sources: [shop]}]`)
 		}
 	}
 	rig.Eventually(t, "the file's handler gets the message", func() bool { return app.Distinct() == 1 })
-	if strings.Contains(log.String(), "a background task has failed") {
+	if strings.Contains(log.String(), taskFailed) {
 		t.Errorf("the wait was logged as a failure:\n%s", log)
 	}
 }

@@ -112,6 +112,7 @@ func TestRefusedLogin(t *testing.T) {
 		if status := i.Probe("/readyz"); status != http.StatusServiceUnavailable {
 			t.Errorf("with %s, /readyz answers %d", url, status)
 		}
+		rig.Eventually(t, "a failed task is logged", func() bool { return strings.Contains(log.String(), taskFailed) })
 		return i
 	}
 	i := start(login(w.URL, "user=late dbname=DATABASE"))
