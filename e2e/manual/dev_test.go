@@ -141,6 +141,13 @@ func TestDevPrintsNextSteps(t *testing.T) {
 			break
 		}
 	}
+	for _, name := range []string{"token", "running.json", "secret-key"} {
+		if info, err := os.Stat(filepath.Join(dir, ".inboxd", name)); err != nil {
+			t.Error(err)
+		} else if mode := info.Mode().Perm(); mode != 0o600 {
+			t.Errorf("%s has the mode %v, but other users must not read it", name, mode)
+		}
+	}
 	d := rig.NewDeveloper(t).With("INBOXD_DATABASE_URL=")
 	d.Dir = dir
 	d.Expect(t, 0, "inboxd send "+send+" --count 3", "Using inboxd dev at")
