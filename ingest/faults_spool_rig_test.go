@@ -19,10 +19,11 @@ import (
 
 // spoolRig is one instance with a spool, and a provider that never sends a request again.
 type spoolRig struct {
-	run     *faults.Run
-	catalog *providers.Catalog
-	files   spool.Files // whose calls never fail
-	db      memoryDatabase
+	run      *faults.Run
+	catalog  *providers.Catalog
+	files    spool.Files // whose calls never fail
+	maxBytes int64
+	db       memoryDatabase
 
 	instance     atomic.Pointer[spoolInstance] // the latest
 	acknowledged []sentEvent
@@ -40,7 +41,7 @@ func (r *spoolRig) serve(ctx context.Context, p *faults.Process) {
 	files := spool.Files{Store: p.Store(r.files.Store), Keys: r.files.Keys}
 	cfg := c.config(r.catalog)
 	cfg.Spool = spool.New(spool.Config{
-		Files: files, MaxBytes: 1 << 30, Database: c, Owner: p.Name, Registerer: cfg.Registerer,
+		Files: files, MaxBytes: r.maxBytes, Database: c, Owner: p.Name, Registerer: cfg.Registerer,
 		Unable: func() error { return nil }, Checked: func(time.Time, error, error) {},
 	})
 

@@ -24,13 +24,10 @@ var (
 func TestSpoolUnderFaults(t *testing.T) {
 	t.Parallel()
 	catalog := eventCatalog(t)
-	keys, err := seal.Parse("test:dGhlIHRlc3RzJyBrZXkgcHJvdGVjdHMgbm90aGluZy4=")
-	if err != nil {
-		t.Fatal(err)
-	}
+	keys := spoolKeys(t)
 
 	scenario := func(t *testing.T, run *faults.Run, store blob.Store) {
-		r := &spoolRig{run: run, catalog: catalog, files: spool.Files{Store: store, Keys: keys}}
+		r := &spoolRig{run: run, catalog: catalog, files: spool.Files{Store: store, Keys: keys}, maxBytes: 1 << 30}
 		spoolThroughAnOutage(t, r)
 		checkSpooled(t, r)
 	}
@@ -43,6 +40,51 @@ func TestSpoolUnderFaults(t *testing.T) {
 		t.Parallel()
 		faults.EachCallOf(t, "store", func(t *testing.T, run *faults.Run) { scenario(t, run, faults.NewFolder(t)) })
 	})
+}
+
+// A full spool gets room as soon as the database is back. Until then, an ordered request is refused rather than stored
+// ahead of the spool.
+func TestFullSpoolUnderFaults(t *testing.T) {
+	t.Parallel()
+	catalog := eventCatalog(t)
+	keys := spoolKeys(t)
+
+	faults.EachCallOf(t, "store", func(t *testing.T, run *faults.Run) {
+		r := &spoolRig{run: run, catalog: catalog, files: spool.Files{Store: faults.NewBucket(), Keys: keys}, maxBytes: 1}
+		r.register(1)
+		run.Pause()
+		defer run.Start(r.serve)()
+		time.Sleep(time.Second)
+		r.db.down.Store(true)
+		r.send(sentEvent{ID: "fills the spool", Type: "order", Key: "1001"})
+		time.Sleep(time.Second)
+		run.Resume()
+
+		r.db.down.Store(false)
+		for n := range 4 {
+			r.send(sentEvent{ID: fmt.Sprint(n), Type: "order", Key: "1001"})
+			time.Sleep(300 * time.Millisecond)
+		}
+		if !run.HasFailed() && (r.refused == 0 || r.refused == 4) {
+			t.Errorf("%d of 4 requests were refused, want only the first ones", r.refused)
+		}
+
+		run.Pause()
+		time.Sleep(2 * faults.Length)
+		r.db.wantKept(t, r.acknowledged)
+		if run.Failures("store put requests") <= 1 {
+			r.db.wantOrder(t, r.acknowledged)
+		}
+	})
+}
+
+func spoolKeys(t *testing.T) *seal.Keyring {
+	t.Helper()
+	keys, err := seal.Parse("test:dGhlIHRlc3RzJyBrZXkgcHJvdGVjdHMgbm90aGluZy4=")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return keys
 }
 
 func bankWithToken(token inbox.Secret) *inbox.Source {
