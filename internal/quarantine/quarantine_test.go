@@ -138,6 +138,38 @@ func TestAcceptIsOneTransaction(t *testing.T) {
 	f.CheckClean(t)
 }
 
+// TestAcceptOfAKnownID: a request leaves the quarantine only if its body is somewhere else afterwards.
+func TestAcceptOfAKnownID(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	first := f.NewMessage("evt_1")
+	f.MustInsert(t, first)
+	other := f.NewMessage("another event")
+	other.MessageID = first.MessageID
+
+	refused := func(m inbox.Message) int64 {
+		return f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Body: m.Body, Items: 1})
+	}
+	accept := func(step string, id int64, m inbox.Message, messages int64, waiting map[string]int) {
+		t.Helper()
+		if _, err := f.Accept(t.Context(), storetest.Operator, f.Version, id, []inbox.Message{m}); err != nil {
+			t.Fatalf("%s: %v", step, err)
+		}
+		stored := f.Value(t, `SELECT count(*) FROM inbox_message`)
+		if got := f.reasons(t); stored != messages || !maps.Equal(got, waiting) {
+			t.Fatalf("%s: %d messages and the requests %v, want %d and %v", step, stored, got, messages, waiting)
+		}
+	}
+
+	different := map[string]int{inbox.DifferentBody: 1}
+	accept("the same body", refused(first), first, 1, nil)
+	kept := refused(other)
+	accept("another body", kept, other, 1, different)
+	accept("its repeat", refused(other), other, 1, different)
+	accept("the operator's decision", kept, other, 2, nil)
+	accept("a repeat after that", refused(other), other, 2, nil)
+}
+
 // TestQuarantineIsSealed: request heads are encrypted, are re-encrypted with a new key, and are omitted if there is no
 // key.
 func TestQuarantineIsSealed(t *testing.T) {
