@@ -108,6 +108,31 @@ func TestAnswersAreMasked(t *testing.T) {
 	}
 }
 
+// TestHeadersAreMasked: whichever header of an answer repeats a secret, the result doesn't have it.
+func TestHeadersAreMasked(t *testing.T) {
+	t.Parallel()
+	const secret = "plantedkey"
+	f := newForwarder(t, Config{})
+	c, m := testMessage("{}")
+
+	for name, isQuoted := range map[string]bool{
+		"Inbox-Reason": true, "Location": true,
+		"Inbox-Result": false, "Inbox-Retry-At": false, "Retry-After": false, "Content-Type": false,
+	} {
+		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set(name, "/"+secret)
+			w.WriteHeader(http.StatusFound)
+		}))
+		h := withCredentials(srv.URL, inbox.Credentials{Headers: []inbox.CredentialHeader{{Name: "X-Key", Value: secret}}})
+		r := f.Forward(t.Context(), h, "shop", c, m)
+		srv.Close()
+
+		if strings.Contains(r.Error, secret) || strings.Contains(r.Error, "/***") != isQuoted {
+			t.Errorf("with the secret in %s, the error is %q", name, r.Error)
+		}
+	}
+}
+
 // TestAnswersAreMaskedInEverySpelling: an error page is usually JSON or HTML, and may contain only part of the header.
 func TestAnswersAreMaskedInEverySpelling(t *testing.T) {
 	t.Parallel()
