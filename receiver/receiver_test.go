@@ -100,8 +100,10 @@ func TestRead(t *testing.T) {
 			}
 		})
 	}
-	if d, err := receiver.Read(delivery(t, secret, now, 3), secret); err != nil || d.ID != "msg_7#3" {
-		t.Errorf("Read a replay = %+v, %v, want an id of its own", d, err)
+	for replay, want := range map[int]string{1: "msg_7#1", 3: "msg_7#3"} {
+		if d, err := receiver.Read(delivery(t, secret, now, replay), secret); err != nil || d.ID != want {
+			t.Errorf("Read replay %d = %+v, %v, want an id of its own", replay, d, err)
+		}
 	}
 	if _, err := receiver.Read(delivery(t, secret, now, 0), ""); err == nil || strings.Contains(err.Error(), "signature") {
 		t.Errorf("Read with an empty secret = %v, want an error about the secret", err)
