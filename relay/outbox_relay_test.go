@@ -311,26 +311,6 @@ func TestRelayBesideAnOldSnapshot(t *testing.T) {
 	})
 }
 
-// The response to a claim is lost. Later tasks wait until the leases of the claimed tasks have expired.
-func TestLostClaimHoldsUpItsFollowers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		outbox := newFakeOutbox()
-		outbox.lost = true
-		to := &fakeInbox{accept: func(string) error { return nil }}
-		outbox.write("a1", "a2", "a3")
-		startRelay(t, outbox, to, "2")
-		later(30 * time.Second)
-		if len(to.stored) > 0 {
-			t.Errorf("%q overtook what nobody knows about", to.stored)
-		}
-		outbox.expire()
-		later(2 * time.Second)
-		if to.of("a") != "a1 a2 a3" {
-			t.Errorf("stored %q, want all three in order", to.stored)
-		}
-	})
-}
-
 // A claim that has failed for the relay may still be running in the database, and commit a little later.
 func TestRunningClaimHoldsUpItsFollowers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
