@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/affected"
-	"github.com/inboxd/inboxd/internal/handlerkind"
+	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/feature/affected"
 )
 
 // ownerOf returns the owner as it is stored. That of a team's token includes the token's scope. So teams whose files

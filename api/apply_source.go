@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/connect"
+	"github.com/inboxd/inboxd/internal/feature/connect"
 )
 
 // applySource creates a source, or changes it to what the entry says.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/optional"
+	"github.com/inboxd/inboxd/internal/core/optional"
 )
 
 // AuditStore reads the audit log.

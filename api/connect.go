@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/connect"
+	"github.com/inboxd/inboxd/internal/feature/connect"
 )
 
 // ConnectProvider handles POST /connect.

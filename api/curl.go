@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/asprovider"
-	"github.com/inboxd/inboxd/internal/handlerkind"
+	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
 	"github.com/inboxd/inboxd/internal/lib/shell"
 )

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/core/filters"
 )
 
 // ErasureStore erases messages, and stores the erasures that the leader runs. If Config.Store doesn't implement it,

@@ -2,7 +2,7 @@ package api
 
 import (
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/handlerkind"
+	"github.com/inboxd/inboxd/internal/core/handlerkind"
 )
 
 // keepsAlertURL reports whether an entry for an alert handler refers to the stored URL. Only the host is compared,

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/sqsurl"
+	"github.com/inboxd/inboxd/internal/core/sqsurl"
 )
 
 const needsFullScope = " That needs a token for all sources and handlers, but this token is limited to some of them."

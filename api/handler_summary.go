@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/connect"
+	"github.com/inboxd/inboxd/internal/feature/connect"
 )
 
 // describeNewHandler returns what the app of a new handler will get, and the warnings that POST /connect has about

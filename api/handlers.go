@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/handlerkind"
-	"github.com/inboxd/inboxd/internal/retries"
-	"github.com/inboxd/inboxd/internal/sqsurl"
+	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/core/sqsurl"
 )
 
 // newHandler returns a handler with the default settings, which openapi.yaml also lists. With these defaults the last

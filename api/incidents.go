@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/feature/health"
 )
 
 // withheldSummary replaces a summary that the token may not read.

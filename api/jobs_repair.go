@@ -5,7 +5,7 @@ import (
 	"reflect"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/orderbreak"
+	"github.com/inboxd/inboxd/internal/feature/orderbreak"
 )
 
 // This file has the job that restores a handler's order.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/kafkagroup"
+	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 )
 
 // checkKafkaGroup refuses a new source that would share a topic within a consumer group. The error names the other

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/browse"
-	"github.com/inboxd/inboxd/internal/lookup"
+	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/feature/lookup"
 )
 
 // LookUp handles GET /lookup.

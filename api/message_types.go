@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/browse"
+	"github.com/inboxd/inboxd/internal/core/browse"
 )
 
 // trimTypes removes the white space around the items of the lists of message types in a request's body, and returns

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/core/filters"
 )
 
 // ReplayMessage handles POST /messages/{id}/replay.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/core/filters"
 )
 
 // An event that was parked as late could overwrite a newer state at a healthy handler. So a broad replay that would

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/browse"
-	"github.com/inboxd/inboxd/internal/optional"
+	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/core/optional"
 )
 
 // maxSearches limits concurrent searches per instance, because each search reads payloads and can use a whole CPU

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/browse"
-	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/core/filters"
 )
 
 // maxSelected is how many messages a filter may name.

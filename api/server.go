@@ -15,12 +15,12 @@ import (
 
 	"github.com/inboxd/inboxd"
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/asprovider"
-	"github.com/inboxd/inboxd/internal/connect"
-	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/feature/asprovider"
+	"github.com/inboxd/inboxd/internal/feature/connect"
+	"github.com/inboxd/inboxd/internal/feature/health"
+	"github.com/inboxd/inboxd/internal/feature/lookup"
+	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/internal/lib/budget"
-	"github.com/inboxd/inboxd/internal/lookup"
-	"github.com/inboxd/inboxd/internal/tenants"
 	"github.com/inboxd/inboxd/providers"
 )
 

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/connect"
+	"github.com/inboxd/inboxd/internal/feature/connect"
+	"github.com/inboxd/inboxd/internal/feature/retention"
+	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/internal/lib/mocksecret"
-	"github.com/inboxd/inboxd/internal/retention"
-	"github.com/inboxd/inboxd/internal/tenants"
 )
 
 // newSource returns a source with the default settings, which openapi.yaml also describes.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/sqsurl"
+	"github.com/inboxd/inboxd/internal/core/sqsurl"
 )
 
 // pastedQueueAdvice continues a sentence about a field that has an ARN or a queue URL as AWS shows it. It returns ""

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/optional"
+	"github.com/inboxd/inboxd/internal/core/optional"
 )
 
 // StatsStore reads statistics. Its methods must stay fast regardless of the number of rows.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/lib/tally"
-	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // risingSlots returns, by handler id, what the running instances have reported about their slots.

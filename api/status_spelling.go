@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/core/filters"
 )
 
 // statusTypes are the types with which a request names the statuses of messages and deliveries.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
-	"github.com/inboxd/inboxd/internal/optional"
 )
 
 // Expressions evaluates handlers' expressions.

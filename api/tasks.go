@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/outboxreader"
+	"github.com/inboxd/inboxd/internal/feature/outboxreader"
 )
 
 // Tasks gives access to the tasks in a service's outbox.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/connect"
+	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/providers"
 )
 

@@ -19,7 +19,7 @@ func readText(t *testing.T, name string) string {
 // TestFindingsHaveTitles checks that the console has a short title for each kind of finding in the manual.
 func TestFindingsHaveTitles(t *testing.T) {
 	t.Parallel()
-	titles := readText(t, "ui/finding-kinds.ts")
+	titles := readText(t, "ui/health/finding-kinds.ts")
 	_, tables, _ := strings.Cut(readText(t, "../docs/health.md"), "\n## Findings\n")
 	tables, _, _ = strings.Cut(tables, "\n## ")
 	cells := regexp.MustCompile("(?m)^\\| `([^|]+)` \\|").FindAllStringSubmatch(tables, -1)
@@ -33,7 +33,7 @@ func TestFindingsHaveTitles(t *testing.T) {
 		}
 		for kind := range strings.SplitSeq(cell[1], "`, `") {
 			if !strings.Contains(titles, "\n  "+kind+": [") {
-				t.Errorf("ui/finding-kinds.ts has no title for %s", kind)
+				t.Errorf("ui/health/finding-kinds.ts has no title for %s", kind)
 			}
 		}
 	}

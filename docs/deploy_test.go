@@ -146,7 +146,8 @@ func sources(t *testing.T) string {
 	t.Helper()
 	var code strings.Builder
 	for _, folder := range []string{
-		"doctor", "inbox", "ingest", "internal/health", "internal/lib/periodic", "leader", "processor", "providers", "relay",
+		"doctor", "inbox", "ingest", "internal/feature/health", "internal/lib/periodic", "leader", "processor",
+		"providers", "relay",
 	} {
 		files, err := filepath.Glob("../" + folder + "/*.go")
 		if err != nil {

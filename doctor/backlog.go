@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/health"
-	"github.com/inboxd/inboxd/internal/relaystate"
+	"github.com/inboxd/inboxd/internal/feature/health"
+	"github.com/inboxd/inboxd/internal/feature/relaystate"
 )
 
 // backlog explains the verdict on a queue or an outbox. countError is why its messages couldn't be counted, or "".

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/queue"
 )
 
-// The longest sentences with which internal/health begins a notice.
+// The longest sentences with which internal/feature/health begins a notice.
 const (
 	openLead    = "Messages get through again, but something is left."
 	closingLead = "The incident is over, but events may be missing or stale."

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/lib/grants"
-	"github.com/inboxd/inboxd/internal/retention"
 )
 
 const (

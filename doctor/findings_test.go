@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
@@ -67,7 +67,7 @@ func TestTableHasEachFinding(t *testing.T) {
 		matches(t, `\.(?:report|advise)\((?:severity(\w*)|v\.severity\(\)),\s"(\w+)"`, "*.go"),
 		matches(t, `()(?:kind :?=|(?:away|stalled|behind|unmeasured):) "(\w+)"`, "*.go"),
 		matches(t, `(?:Severity(\w+), (?:Kind: )?|Kind: |= )"([a-z]+_[a-z_]+)"`, "../internal/cli/status/doctor.go",
-			"../internal/health/installation.go", "../internal/health/closing_discards.go"),
+			"../internal/feature/health/installation.go", "../internal/feature/health/closing_discards.go"),
 		matches(t, `inbox\.Severity(\w+), Kind: "(\w+)"`, "../gateway/*.go", "../api/*.go"),
 	) {
 		severity := strings.ToLower(m[1])

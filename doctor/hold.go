@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/copyhold"
+	"github.com/inboxd/inboxd/internal/core/copyhold"
 )
 
 // heldCopy reports the hold in place of the findings that follow from it. It keeps those of secrets, because a drill

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/kafkagroup"
+	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 )
 
 // sharedGroup reports a source that shares its Kafka consumer group with another. It doesn't name the other source,

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/browse"
-	"github.com/inboxd/inboxd/internal/optional"
+	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/core/optional"
 )
 
 // keylessSources notes the sources that have an ordered handler, but whose messages have no ordering key. Their bodies

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/outboxreader"
+	"github.com/inboxd/inboxd/internal/feature/outboxreader"
 )
 
 // secondReader explains the problem of an outbox that has another reader. It returns false for any other problem.

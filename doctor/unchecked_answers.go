@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/optional"
+	"github.com/inboxd/inboxd/internal/core/optional"
 )
 
 // uncheckedAnswers reports the handlers with as_provider that take every 200 for a success, although the provider of

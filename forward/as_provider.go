@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/asprovider"
+	"github.com/inboxd/inboxd/internal/feature/asprovider"
 )
 
 // asProvider turns the request for a handler with as_provider into the one that the message's provider would send. req

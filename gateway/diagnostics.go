@@ -10,13 +10,13 @@ import (
 
 	"github.com/inboxd/inboxd/doctor"
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/asprovider"
-	"github.com/inboxd/inboxd/internal/connect"
-	"github.com/inboxd/inboxd/internal/handlerkind"
-	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/feature/asprovider"
+	"github.com/inboxd/inboxd/internal/feature/connect"
+	"github.com/inboxd/inboxd/internal/feature/health"
+	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/internal/lib/blob"
 	"github.com/inboxd/inboxd/internal/lib/tally"
-	"github.com/inboxd/inboxd/internal/tenants"
 	"github.com/inboxd/inboxd/postgres"
 )
 

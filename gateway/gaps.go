@@ -9,7 +9,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/ingest"
-	"github.com/inboxd/inboxd/internal/gapcheck"
+	"github.com/inboxd/inboxd/internal/feature/gapcheck"
 	"github.com/inboxd/inboxd/providers"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/inboxd/inboxd/api"
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/copyhold"
-	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/core/copyhold"
+	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/internal/lib/tally"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/kafkagroup"
+	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 )
 
 // withGroupMembers adds the Kafka sources outside the reach. A judge needs them to find a shared consumer group.

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/outboxreader"
+	"github.com/inboxd/inboxd/internal/feature/outboxreader"
 	"github.com/inboxd/inboxd/outbox/tasks"
 	"github.com/inboxd/inboxd/relay"
 )

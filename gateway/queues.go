@@ -10,7 +10,7 @@ import (
 
 	"github.com/inboxd/inboxd/forward"
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/relaystate"
+	"github.com/inboxd/inboxd/internal/feature/relaystate"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/queue"
 	"github.com/inboxd/inboxd/queue/kafka"

@@ -14,10 +14,10 @@ import (
 	"github.com/inboxd/inboxd/console"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/ingest"
-	"github.com/inboxd/inboxd/internal/connect"
-	"github.com/inboxd/inboxd/internal/health"
-	"github.com/inboxd/inboxd/internal/lookup"
-	"github.com/inboxd/inboxd/internal/tenants"
+	"github.com/inboxd/inboxd/internal/feature/connect"
+	"github.com/inboxd/inboxd/internal/feature/health"
+	"github.com/inboxd/inboxd/internal/feature/lookup"
+	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/outbox/tasks"
 )
 

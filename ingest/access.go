@@ -13,10 +13,10 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/lib/network"
 	"github.com/inboxd/inboxd/internal/lib/spans"
 	"github.com/inboxd/inboxd/internal/lib/tally"
-	"github.com/inboxd/inboxd/internal/spool"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/saved"
 )

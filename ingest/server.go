@@ -23,9 +23,9 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/tally"
-	"github.com/inboxd/inboxd/internal/spool"
 	"github.com/inboxd/inboxd/providers"
 )
 

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
-	"github.com/inboxd/inboxd/internal/spool"
 )
 
 // taken is a spooled request on its way to the database.

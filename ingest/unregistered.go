@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/spool"
+	"github.com/inboxd/inboxd/internal/feature/spool"
 )
 
 // NotFound answers requests whose path matches no route.

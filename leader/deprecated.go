@@ -1,8 +1,8 @@
 package leader
 
 import (
-	"github.com/inboxd/inboxd/internal/erasure"
-	"github.com/inboxd/inboxd/internal/jobs"
+	"github.com/inboxd/inboxd/internal/feature/erasure"
+	"github.com/inboxd/inboxd/internal/feature/jobs"
 )
 
 // Erasures runs erasures while this instance is the leader.

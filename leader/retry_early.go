@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/optional"
-	"github.com/inboxd/inboxd/internal/retries"
+	"github.com/inboxd/inboxd/internal/core/optional"
+	"github.com/inboxd/inboxd/internal/core/retries"
 )
 
 const earlyPage = 5000

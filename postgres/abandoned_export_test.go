@@ -6,7 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/delivery"
+	"github.com/inboxd/inboxd/internal/core/delivery"
 )
 
 // InLane calls run in a transaction that has locked the lane.

@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/lib/poolshare"
-	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // configuredConn runs statements with inboxd's session settings. A dedicated session already has them. Behind a pooler

@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
-	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // connectTimeout limits one connection attempt, so that a host that drops packets can't block a flusher. A

@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/delivery"
-	"github.com/inboxd/inboxd/internal/stats"
+	"github.com/inboxd/inboxd/internal/core/delivery"
+	"github.com/inboxd/inboxd/internal/report/stats"
 )
 
-// These methods were released before internal/delivery took over their work.
+// These methods were released before internal/core/delivery took over their work.
 
 // SweepLanes checks a page of lanes and advances those that nothing blocks. That happens when a handler is changed to
 // skip parked deliveries, or when a head has finished after a move or under a release without lanes. It returns the

@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/browse"
-	"github.com/inboxd/inboxd/internal/delivery"
-	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/core/delivery"
+	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
 // Retry makes a parked or FAILED delivery ready again and resets its retry count. The last error is kept until another

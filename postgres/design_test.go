@@ -125,7 +125,8 @@ UNION SELECT proname FROM pg_proc WHERE pronamespace = 'public'::regnamespace`)
 	}
 }
 
-// sqlFiles returns the Go files of this package, of internal/pg, and of each feature that imports internal/pg.
+// sqlFiles returns the Go files of this package, of internal/core/pg, and of each feature that imports
+// internal/core/pg.
 func sqlFiles(t *testing.T) []string {
 	t.Helper()
 	glob := func(pattern string) []string {
@@ -135,9 +136,9 @@ func sqlFiles(t *testing.T) []string {
 		}
 		return files
 	}
-	importsPG := func(file string) bool { return strings.Contains(readText(t, file), "/inboxd/internal/pg\"") }
-	all := append(glob("*.go"), glob("../internal/pg/*.go")...)
-	for _, folder := range glob("../internal/*") {
+	importsPG := func(file string) bool { return strings.Contains(readText(t, file), "/inboxd/internal/core/pg\"") }
+	all := append(glob("*.go"), glob("../internal/core/pg/*.go")...)
+	for _, folder := range glob("../internal/*/*") {
 		if files, _ := filepath.Glob(folder + "/*.go"); slices.ContainsFunc(files, importsPG) {
 			all = append(all, files...)
 		}
@@ -166,7 +167,7 @@ func TestStatesPage(t *testing.T) {
 		}
 	}
 	check(regexp.MustCompile(`transitions?(,? (and )?"[a-z ]+")+`), sqlFiles(t)...)
-	const tests = "../internal/delivery/"
+	const tests = "../internal/core/delivery/"
 	check(regexp.MustCompile(`[\t{]"[a-z ]+:`), tests+"states_test.go", tests+"lane_test.go", tests+"operator_test.go")
 }
 

@@ -10,10 +10,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/erasure"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/feature/erasure"
+	"github.com/inboxd/inboxd/internal/feature/quarantine"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
-	"github.com/inboxd/inboxd/internal/pg"
-	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
 const (

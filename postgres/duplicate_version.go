@@ -7,9 +7,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/lib/apiversion"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
-	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // At a source with the rule of package apiversion, a different body comes back as the copy that Message.Apart makes,

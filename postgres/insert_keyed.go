@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/delivery"
-	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/core/delivery"
+	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
 // insertKeyed stores a batch in which some messages have business keys, join lanes or are paced.

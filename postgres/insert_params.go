@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/delivery"
-	"github.com/inboxd/inboxd/internal/pg"
-	"github.com/inboxd/inboxd/internal/quarantine"
+	"github.com/inboxd/inboxd/internal/core/delivery"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/feature/quarantine"
 )
 
 // insertParameters are the parameters of the statements that store a batch. A statement names them as @source_id, and

@@ -1,6 +1,6 @@
 package postgres
 
-import "github.com/inboxd/inboxd/internal/delivery"
+import "github.com/inboxd/inboxd/internal/core/delivery"
 
 // These fragments have the effect and the result of takeKeys, storeLookupValues and insertKeyed, for the usual batch of
 // an installation that isn't busy. PostgreSQL sets up each join and sort of a statement at each execution, which costs

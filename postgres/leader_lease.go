@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
 // takeLead renews the owner's lease or takes over an expired one. Each change of owner starts a new term. It also

@@ -16,10 +16,10 @@ import (
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
 
-	"github.com/inboxd/inboxd/internal/dbobjects"
-	"github.com/inboxd/inboxd/internal/diagnosis"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/feature/dbobjects"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
-	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/report/diagnosis"
 	"github.com/inboxd/inboxd/migrations"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
 // MakePartitions creates the missing partitions for today and the next ahead days, and returns how many it created.

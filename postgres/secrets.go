@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/feature/quarantine"
 	"github.com/inboxd/inboxd/internal/lib/seal"
-	"github.com/inboxd/inboxd/internal/pg"
-	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
 // This package seals (encrypts) secrets on every write and decrypts them on every read. The rest of inboxd sees

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
 // In a new database, and whenever a failover, a crash or a restore is possible, the sequences jump past all ids that

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/pg"
-	"github.com/inboxd/inboxd/internal/retries"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/core/retries"
 )
 
 var (

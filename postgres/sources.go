@@ -12,10 +12,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/asprovider"
-	"github.com/inboxd/inboxd/internal/gapcheck"
-	"github.com/inboxd/inboxd/internal/pg"
-	"github.com/inboxd/inboxd/internal/relaystate"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/feature/asprovider"
+	"github.com/inboxd/inboxd/internal/feature/gapcheck"
+	"github.com/inboxd/inboxd/internal/feature/relaystate"
 )
 
 // Sources returns all sources that are not deleted, sorted by name.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/orderbreak"
-	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/feature/orderbreak"
 )
 
 // timelineEntries is the maximum number of attempts, outcomes and audit entries in a timeline. The newest are shown.

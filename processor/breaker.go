@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/spans"
-	"github.com/inboxd/inboxd/internal/retries"
 )
 
 // BreakerStore shares the state of circuit breakers between instances.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/inboxd/inboxd/forward" //nolint:depguard // these names have moved there
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/jobs"
+	"github.com/inboxd/inboxd/internal/feature/jobs"
 	"github.com/inboxd/inboxd/leader" //nolint:depguard // these names have moved there
 )
 

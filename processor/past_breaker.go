@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/optional"
-	"github.com/inboxd/inboxd/internal/retries"
+	"github.com/inboxd/inboxd/internal/core/optional"
+	"github.com/inboxd/inboxd/internal/core/retries"
 )
 
 // With pass_rejected, an open breaker holds back only the failed deliveries. Its trials would take the bad messages

@@ -14,9 +14,9 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/optional"
+	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
-	"github.com/inboxd/inboxd/internal/optional"
-	"github.com/inboxd/inboxd/internal/retries"
 )
 
 // Store is the database access that the processor needs.

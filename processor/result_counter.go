@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/retries"
+	"github.com/inboxd/inboxd/internal/core/retries"
 )
 
 // ResultStore sums the counts of attempt results from all instances.

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/pulled"
+	"github.com/inboxd/inboxd/internal/lib/pulled"
 )
 
 // Worker fetches the deliveries of a pull handler from inboxd. Any number of workers can serve one handler.

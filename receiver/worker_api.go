@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/pulled"
+	"github.com/inboxd/inboxd/internal/lib/pulled"
 )
 
 // This file calls the three operations for workers. It doesn't use package client, which has many more dependencies.

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/inboxd/inboxd/internal/pulled"
+	"github.com/inboxd/inboxd/internal/lib/pulled"
 )
 
 func TestPollIsDecodedAsByEncodingJSON(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/feature/outboxreader"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
-	"github.com/inboxd/inboxd/internal/outboxreader"
 	"github.com/inboxd/inboxd/leader"
 	"github.com/inboxd/inboxd/processor"
 )

@@ -3,7 +3,7 @@ package relay
 import (
 	"context"
 
-	"github.com/inboxd/inboxd/internal/optional"
+	"github.com/inboxd/inboxd/internal/core/optional"
 )
 
 // refusal is what a reader knows of a queue that has refused its messages; see optional.RefusableReader. It is the

@@ -1,7 +1,7 @@
 // The entry point: sign-in, and the frame with the menu.
 import { type JSX, render, useEffect, useRef, useState } from 'view'
 import { type ApiError, send } from './api'
-import { subjectOf } from './finding-rows'
+import { subjectOf } from './health/finding-rows'
 import { keepFocus } from './lib/focus'
 import { count } from './lib/format'
 import { useKeys } from './lib/keys'
@@ -12,7 +12,7 @@ import { Theme, Times } from './preferences'
 import { pages } from './routes'
 import { ShortcutsDialog } from './shortcuts'
 import { begin, Logo, type Me, SignIn } from './signin'
-import { Start } from './start'
+import { Start } from './start/start'
 
 const NotFound = (): JSX.Element => (
   <>

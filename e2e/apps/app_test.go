@@ -1,7 +1,7 @@
 //go:build apps
 
 // Package apps_test puts failing apps behind real instances with the settings of inboxd connect, in real time. It takes
-// about 30 minutes, so it runs only with `.ci/run --long`. internal/retries tests the same apps in simulated time.
+// about 30 minutes, so it runs only with `.ci/run --long`. internal/core/retries tests the same apps in simulated time.
 package apps_test
 
 import (

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/retries"
+	"github.com/inboxd/inboxd/internal/core/retries"
 )
 
 // These apps work, apart from one event or one moment. The tests limit what inboxd's retries cost them.

@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/internal/lanerepair"
+	"github.com/inboxd/inboxd/internal/feature/lanerepair"
 	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/providers"
 )

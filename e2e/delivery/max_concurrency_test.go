@@ -41,7 +41,7 @@ func TestMaxConcurrencySetting(t *testing.T) {
 	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "rollback.yaml", i.Command(t, 0, "export")))
 }
 
-// TestSlotsRise: a handler gets a second slot, and loses it with a 429. internal/retries tests the rule itself.
+// TestSlotsRise: a handler gets a second slot, and loses it with a 429. internal/core/retries tests the rule itself.
 func TestSlotsRise(t *testing.T) {
 	t.Parallel()
 	var (

@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/pg"
+	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
 // claimReady claims the oldest due tasks of each track, starting at the track's lower bound, in the same way as inboxd

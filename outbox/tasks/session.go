@@ -7,8 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
-	"github.com/inboxd/inboxd/internal/pg"
 )
 
 // The database belongs to a service, which also controls its session defaults. This file sets the ones that the relay

@@ -10,7 +10,7 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/chaos/internal/judge"
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/health"
+	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 

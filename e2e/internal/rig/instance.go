@@ -20,7 +20,7 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/background"
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/lanerepair"
+	"github.com/inboxd/inboxd/internal/feature/lanerepair"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/postgres/pgtest"

@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/signin"
+	"github.com/inboxd/inboxd/internal/feature/signin"
 )
 
 // TokensCommand is `inboxd tokens`.

@@ -15,7 +15,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/core/filters"
 )
 
 // DeliveriesCommand is `inboxd deliveries`.

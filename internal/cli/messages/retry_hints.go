@@ -9,9 +9,9 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/core/filters"
+	"github.com/inboxd/inboxd/internal/feature/quarantine"
 	"github.com/inboxd/inboxd/internal/lib/tally"
-	"github.com/inboxd/inboxd/internal/quarantine"
 )
 
 const retryCommand = "inboxd replay --failed"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/copyhold"
+	"github.com/inboxd/inboxd/internal/core/copyhold"
 	"github.com/inboxd/inboxd/postgres"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/lib/blob"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
-	"github.com/inboxd/inboxd/internal/spool"
 )
 
 // SpoolCommand accesses the spool directly, so that most of it works while the database is down. It needs no API

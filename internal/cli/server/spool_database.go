@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/copyhold"
-	"github.com/inboxd/inboxd/internal/spool"
+	"github.com/inboxd/inboxd/internal/core/copyhold"
+	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/postgres"
 )
 

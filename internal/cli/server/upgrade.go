@@ -7,10 +7,10 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/inboxd/inboxd/internal/core/sourcekeys"
+	"github.com/inboxd/inboxd/internal/feature/migrationwait"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
-	"github.com/inboxd/inboxd/internal/migrationwait"
-	"github.com/inboxd/inboxd/internal/sourcekeys"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers"
 )

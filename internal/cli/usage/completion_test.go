@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/root"
 	"github.com/inboxd/inboxd/internal/cli/usage"
-	"github.com/inboxd/inboxd/internal/filters"
+	"github.com/inboxd/inboxd/internal/core/filters"
 )
 
 // completed returns the words that inboxd offers for the last of the words.

@@ -1,5 +1,5 @@
 // Package resign describes how a stored request gets a new signature in its provider's scheme. The package providers
-// implements it from the sheets, and internal/asprovider uses it.
+// implements it from the sheets, and internal/feature/asprovider uses it.
 package resign
 
 import (

@@ -1,5 +1,5 @@
 // Package sheetsetup describes what a sheet says under the key setup. These facts matter when a source is entered, and
-// never when a request is verified. The package providers reads them, and internal/connect acts on them.
+// never when a request is verified. The package providers reads them, and internal/feature/connect acts on them.
 package sheetsetup
 
 import (

@@ -1,0 +1,121 @@
+// The form fields for the credentials that inboxd sends to a handler.
+import { type JSX, useState } from 'view'
+import type { Schemas } from '../api'
+import { SelectOptions } from '../lib/form'
+import { SecretField } from '../secrets'
+
+type Credentials = Schemas['Credentials']
+type Stored = Schemas['ShownCredentials']
+
+const kinds = {
+  none: 'none',
+  bearer: 'a bearer token',
+  basic: 'user and password',
+  oauth2: 'an OAuth 2.0 token',
+  tls: 'a client certificate'
+}
+
+const fields: Record<
+  string,
+  Array<[name: string, word: string, kind: 'text' | 'secret' | 'long', required: boolean]>
+> = {
+  none: [],
+  bearer: [['secret', 'Token', 'secret', true]],
+  basic: [
+    ['name', 'User', 'text', true],
+    ['secret', 'Password', 'secret', false]
+  ],
+  oauth2: [
+    ['url', 'URL of the token endpoint', 'text', true],
+    ['name', 'Client id', 'text', true],
+    ['secret', 'Client secret', 'secret', true],
+    ['scopes', 'Scopes, separated by spaces', 'text', false]
+  ],
+  tls: [
+    ['secret', 'Certificate with its chain, in PEM', 'long', true],
+    ['key', 'Private key, in PEM', 'long', true]
+  ]
+}
+
+// A certificate authority alone is no client certificate.
+const usesKind = (stored: Stored | undefined, kind: string) =>
+  Boolean(kind === 'tls' ? stored?.tls?.subject : stored?.[kind as keyof Stored])
+
+// CredentialFields asks for the stored credentials again, so that a new header doesn't drop them unnoticed.
+export function CredentialFields({ stored }: { stored?: Stored | undefined }): JSX.Element {
+  const [kind, setKind] = useState(Object.keys(kinds).find(k => usesKind(stored, k)) ?? 'none')
+  return (
+    <>
+      <label class="wide">
+        Authentication <small>in addition to the signature</small>
+        <select name="credential-kind" value={kind} onChange={e => setKind(e.currentTarget.value)}>
+          <SelectOptions of={kinds} />
+        </select>
+      </label>
+      {fields[kind]!.map(([name, word, type, required]) => (
+        <label class="wide" key={kind + name}>
+          {word}
+          {type === 'text' ? (
+            <input name={'credential-' + name} required={required} autocomplete="off" spellcheck={false} />
+          ) : (
+            <SecretField name={'credential-' + name} long={type === 'long'} required={required} />
+          )}
+        </label>
+      ))}
+      <HeaderFields stored={stored?.headers ?? []} />
+    </>
+  )
+}
+
+function HeaderFields({ stored }: { stored: string[] }): JSX.Element {
+  const [rows, setRows] = useState(stored.map((name, id) => ({ name, id })))
+  return (
+    <>
+      {rows.map((row, n) => (
+        <div class="header-fields" role="group" aria-label={`Header ${n + 1}`} key={row.id}>
+          <label class="wide">
+            Header
+            <input name="header-name" defaultValue={row.name} required autocomplete="off" spellcheck={false} />
+          </label>
+          <label class="wide">
+            Value
+            <SecretField name="header-value" />
+          </label>
+          <button type="button" onClick={() => setRows(rows.filter(r => r !== row))}>
+            Remove
+          </button>
+        </div>
+      ))}
+      <p>
+        <button type="button" onClick={() => setRows([...rows, { name: '', id: (rows.at(-1)?.id ?? 0) + 1 }])}>
+          Add a header
+        </button>
+      </p>
+    </>
+  )
+}
+
+export function credentialsOf(form: FormData): Credentials {
+  const values = form.getAll('header-value') as string[]
+  const headers = (form.getAll('header-name') as string[]).map((name, n) => ({ name, value: values[n]! }))
+  return { ...authenticationOf(form), ...(headers.length > 0 && { headers }) }
+}
+
+function authenticationOf(form: FormData): Credentials {
+  const f = (name: string) => (form.get('credential-' + name) as string | null) ?? ''
+  switch (f('kind')) {
+    case 'bearer':
+      return { bearer: f('secret') }
+    case 'basic':
+      return { basic: { username: f('name'), password: f('secret') } }
+    case 'oauth2': {
+      const scopes = f('scopes')
+        .split(/\s+/)
+        .filter(s => s !== '')
+      return { oauth2: { token_url: f('url'), client_id: f('name'), client_secret: f('secret'), scopes } }
+    }
+    case 'tls':
+      return { tls: { certificate: f('secret'), key: f('key') } }
+  }
+  return {}
+}

@@ -1,0 +1,58 @@
+// The subscription section of a handler's page.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from '../api'
+import { EditSection } from '../lib/section'
+import { Changes } from '../lib/table'
+import type { Me } from '../signin'
+import { useChangeWarnings } from '../sources/provider'
+import { subscribed } from './handlers'
+import { Subscribe, type Subscription } from './subscription'
+
+type Handler = Schemas['Handler']
+
+const subscription = (h: Handler): Subscription => ({
+  sources: h.sources,
+  message_types: h.message_types,
+  expression: h.expression ?? ''
+})
+
+const words = { sources: 'Sources', message_types: 'Message types', expression: 'Expression' }
+
+// Subscribed shows the handler's subscription. An operator can try another one, and an admin can save it.
+export function Subscribed({ handler: h, me, done }: { handler: Handler; me: Me; done: () => void }): JSX.Element {
+  const [draft, setDraft] = useState<Subscription>()
+  const [warnings, showWarnings] = useChangeWarnings(h)
+  const was = subscription(h)
+  const changes = (['sources', 'message_types', 'expression'] as const).filter(
+    f => draft !== undefined && String(draft[f]) !== String(was[f])
+  )
+  const show = (of: string | string[]) => (of.length === 0 ? 'none' : Array.isArray(of) ? of.join('\n') : of)
+  const save = () => {
+    const body = Object.fromEntries(changes.map(f => [f, draft![f]]))
+    return call('patch', '/handlers/{name}', { path: { name: h.name }, body })
+      .then(showWarnings)
+      .then(done)
+  }
+  return (
+    <EditSection
+      title="Subscription"
+      label={me.may('admin') ? 'Test and change' : me.may('operate') ? 'Test another subscription' : undefined}
+      editing={draft !== undefined}
+      setEditing={on => setDraft(on ? was : undefined)}
+      changes={changes.length}
+      save={me.may('admin') ? save : undefined}
+    >
+      {draft === undefined ? (
+        <p>
+          Receives {subscribed(h)}. {h.expression === undefined ? null : <code>{h.expression}</code>}
+        </p>
+      ) : (
+        <>
+          <Subscribe value={draft} onChange={setDraft} />
+          {me.may('admin') ? <Changes of={changes.map(f => [words[f], show(was[f]), show(draft[f])])} /> : null}
+        </>
+      )}
+      {warnings}
+    </EditSection>
+  )
+}

@@ -1,0 +1,75 @@
+// The dialog that asks before the action of a finding.
+import type { JSX } from 'view'
+import { call, type Schemas } from '../api'
+import { useWithHost } from '../handlers/host'
+import { ActionDialog } from '../lib/action-dialog'
+import { Command } from '../lib/copy'
+import { count, plural } from '../lib/format'
+import { useGet, useLoad } from '../lib/load'
+import { ErrorBox } from '../lib/page'
+import { ReplayNotes, recipientsOf } from '../messages/replay-notes'
+import { RetryNotes, useRetryNotes } from '../messages/retry-notes'
+import { textOf } from './action-texts'
+import { perform, type Run, request } from './actions'
+import { FindingDetails } from './finding-details'
+import { RepairEvents } from './repair-events'
+
+const sends = (p: Schemas['JobPlan']): string =>
+  `This sends ${plural({ count: p.deliveries, at_least: p.at_least }, 'delivery')} now, oldest first.`
+
+// Confirm says what will happen, and then the caveats. If it has no sentences for the action, it unfolds the API's.
+export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.Element {
+  const { action: a, subject, atHandler, findings, siblings, show, changed } = run
+  const withHost = useWithHost()
+  const job = a.operation === 'CreateJob' ? (a.body as Schemas['NewJob']) : undefined
+  const repairsOrder = job?.filter.out_of_order === true
+  const retry = job?.action === 'retry' ? job.filter : undefined
+  const dryRun = async () => job && (await request<Schemas['JobPlan']>(a, { dry_run: true }))
+  // A repair chooses its events when it starts, and deleting the app's records of them takes a while.
+  const plan = useLoad(dryRun, '', repairsOrder ? 10000 : 0)
+  const repeats = useRetryNotes(retry && { filter: retry })
+  const enablesSource = a.operation === 'ChangeSource' && a.body?.['enabled'] === true
+  const source = useLoad(
+    async signal =>
+      enablesSource ? await call('get', '/sources/{name}', { path: { name: subject }, signal }) : undefined,
+    subject
+  )
+
+  const texts = findings.map(f => textOf(a, f, siblings, source.data))
+  const does = texts[0]?.does
+  const caveats = new Set(texts.flatMap(text => text?.caveats ?? []))
+  if (repairsOrder && plan.data?.hint) caveats.add(plan.data.hint)
+  return (
+    <ActionDialog
+      title={`${a.label} at ${atHandler ? withHost(subject) : subject}?`}
+      act={a.label}
+      why={job !== undefined}
+      ready={repeats !== undefined && !(enablesSource && source.busy)}
+      close={close}
+      onAct={reason => perform(a, reason, show, changed).then(changed)}
+    >
+      <ErrorBox error={plan.error} />
+      {does === undefined ? null : <p>{does}</p>}
+      {job && plan.error === undefined ? <p>{plan.data ? sends(plan.data) : 'Counting…'}</p> : null}
+      {retry && atHandler ? <Following handler={subject} /> : null}
+      <div class="caveats">
+        {[...caveats].map(text => (
+          <p key={text}>{text}</p>
+        ))}
+        <RetryNotes of={repeats} />
+        {job && !repairsOrder ? <ReplayNotes to={recipientsOf(plan.data)} retry={retry} /> : null}
+      </div>
+      {plan.data?.messages?.length ? <RepairEvents numbers={plan.data.messages} /> : null}
+      <FindingDetails of={findings} open={texts.includes(undefined)}>
+        <Command text={a.command} />
+      </FindingDetails>
+    </ActionDialog>
+  )
+}
+
+// Following explains why a retry counts fewer deliveries than the handler's incident affects.
+export function Following({ handler }: { handler: string }): JSX.Element | null {
+  const backlog = useGet('/stats', { query: { only_handler: handler, top: 1 } }).data?.handlers[0]?.backlog
+  const n = backlog === undefined ? 0 : backlog.pending.count + backlog.waiting.count
+  return n === 0 ? null : <p>Waiting for their turn, and sent without a retry: {count(n)} more.</p>
+}

@@ -1,0 +1,121 @@
+// The actions of findings: the API names the request, and a button sends it and shows the result.
+import { type JSX, useState } from 'view'
+import { type ApiError, type Schemas, send } from '../api'
+import { FollowJob } from '../jobs/progress'
+import { answerText } from '../lib/answer'
+import { count, sentence, shortDuration, tallied } from '../lib/format'
+import { ErrorBox } from '../lib/page'
+import { Mark } from '../lib/status'
+import type { Me } from '../signin'
+import { reasonLabel } from '../sources/refusal-reasons'
+
+type Action = Schemas['FindingAction']
+
+// The other actions change a setting, and need an admin.
+const operating = ['PingHandler', 'ResumeHandler', 'VerifyQuarantine', 'CreateJob', 'CreateGapCheck', 'DismissGaps']
+export const allowed = (a: Action, me: Me): boolean => me.may(operating.includes(a.operation) ? 'operate' : 'admin')
+
+export const isRetry = (a: Action): boolean => a.operation === 'CreateJob' && a.body?.['action'] === 'retry'
+
+export const request = <T,>(a: Action, more?: object) =>
+  send(a.method.toLowerCase(), a.path, { body: more ? { ...a.body, ...more } : a.body }) as Promise<T>
+
+function pinged(p: Schemas['Ping']): JSX.Element {
+  return (
+    <>
+      <Mark tone={p.ok ? 'good' : 'bad'} word={p.ok ? 'Ping succeeded.' : 'Ping failed.'} />{' '}
+      {p.ok
+        ? `The handler answered ${p.response_status ? p.response_status + ' ' : ''}in ${shortDuration(p.duration)}.`
+        : sentence(p.error ?? '')}
+      {p.note ? <small> {p.note}</small> : null}
+      {p.ok || p.response_body === '' ? null : <pre>{answerText(p.response_body).slice(0, 300)}</pre>}
+    </>
+  )
+}
+
+function verified(all: Array<Schemas['Verified']>): JSX.Element {
+  const refused = all.filter(v => !v.genuine)
+  const reasons = [...Map.groupBy(refused, v => reasonLabel(v.refused_for ?? '').toLowerCase())]
+  const accepted = all.length - refused.length
+  return (
+    <>
+      <Mark
+        tone={refused.length > 0 ? 'bad' : accepted > 0 ? 'good' : 'quiet'}
+        word={tallied('request', [[accepted, 'were accepted']]) || 'No request was accepted.'}
+      />{' '}
+      {tallied(
+        'request',
+        reasons.map(([reason, some]) => [some.length, `are still refused (${reason})`])
+      )}
+    </>
+  )
+}
+
+// results has the sentences for the actions whose response shows nothing more.
+const results: Record<string, string> = {
+  ResumeHandler: 'The handler was resumed.',
+  CreateGapCheck: 'The gap check has started.',
+  DismissGaps: 'The missing events were dismissed.'
+}
+
+// perform sends the action and shows its result. A long action shows its progress first.
+export async function perform(a: Action, reason: string, show: (result: JSX.Element) => void, changed: () => void) {
+  switch (a.operation) {
+    case 'PingHandler':
+      return show(pinged(await request(a)))
+    case 'CreateJob': {
+      const { id } = await request<Schemas['Job']>(a, { reason })
+      dispatchEvent(new Event('job-created'))
+      return show(<FollowJob key={id} id={id} changed={changed} />)
+    }
+    case 'VerifyQuarantine': {
+      const all: Array<Schemas['Verified']> = []
+      let cursor: string | undefined
+      do {
+        const page = await request<Schemas['VerifiedList']>(a, { cursor })
+        all.push(...page.items)
+        cursor = page.next
+        show(cursor === undefined ? verified(all) : <>Verified {count(all.length)}…</>)
+      } while (cursor !== undefined)
+      return
+    }
+    default:
+      await request(a)
+      show(<>{results[a.operation] ?? 'The setting was saved.'}</>)
+  }
+}
+
+export interface Run {
+  action: Action
+  subject: string
+  atHandler: boolean
+  findings: Array<Schemas['Finding']> // those that offer the action; the operator may not have read them
+  siblings: Array<Schemas['Finding']> // all findings of the subject
+  show: (result: JSX.Element) => void
+  changed: () => void
+}
+
+interface ButtonProps {
+  run: Run
+  confirm: (run: Run) => void
+  primary: boolean
+}
+
+// ActionButton asks before anything but a ping. Its row doesn't show the caveats, and may have moved under the pointer.
+export function ActionButton({ run, confirm, primary }: ButtonProps): JSX.Element {
+  const { action: a, show, changed } = run
+  const [busy, setBusy] = useState(false)
+  const click = () => {
+    if (a.operation !== 'PingHandler') return confirm(run)
+    setBusy(true)
+    show(<>{a.label}…</>)
+    perform(a, '', show, changed)
+      .then(changed, (e: ApiError) => show(<ErrorBox error={e} />))
+      .finally(() => setBusy(false))
+  }
+  return (
+    <button type="button" class={primary ? 'primary' : ''} disabled={busy} onClick={click}>
+      {a.label}
+    </button>
+  )
+}

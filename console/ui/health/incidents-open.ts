@@ -1,0 +1,19 @@
+// The open incidents, which can raise the level of a finding's row.
+import { call, type Schemas } from '../api'
+import { type Loaded, useLoad } from '../lib/load'
+
+// openIncidents loads every page, because the API lists the newest first and the overview shows the largest first.
+async function openIncidents(signal: AbortSignal): Promise<Array<Schemas['Incident']>> {
+  const all: Array<Schemas['Incident']> = []
+  let cursor: string | undefined
+  do {
+    const page = await call('get', '/incidents', { query: { state: 'open', limit: 500, cursor }, signal })
+    all.push(...page.items)
+    cursor = page.next
+  } while (cursor !== undefined)
+  return all
+}
+
+// useOpenIncidents polls only while a page needs them.
+export const useOpenIncidents = (needed = true): Loaded<Array<Schemas['Incident']>> =>
+  useLoad(async signal => (needed ? await openIncidents(signal) : []), `${needed}`, needed ? 5000 : 0)

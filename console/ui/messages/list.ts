@@ -1,0 +1,152 @@
+// Loading a list of messages, page by page or by a search.
+import { useEffect, useRef, useState } from 'view'
+import { ApiError, call, type Schemas } from '../api'
+import type { By, Filter } from './filters'
+
+type Message = Schemas['Message']
+
+// Lookup is what a lookup finds besides its messages.
+interface Lookup {
+  values?: string[] // of the messages' lookup keys
+  numbered?: Message | undefined // has the key as its number, which rarely means that it is about that order
+  indexing?: string[] | undefined // the sources whose stored messages aren't all indexed yet
+}
+
+interface Found extends Lookup {
+  key: string // identifies the query
+  items: Message[]
+  next?: string | undefined
+  stopped?: boolean // the latest page was short, although older messages may match
+  searched: number
+  until?: string | undefined
+  failed: number
+  failure?: string | undefined
+  unsearched: number
+  unsearchedDetail?: string | undefined
+}
+
+export const pageSize = 50
+export const maxSelected = 500 // the most messages that a filter can name
+
+export interface List {
+  key: string
+  found: Found | undefined
+  error: ApiError | undefined
+  busy: boolean
+  more: () => void // loads pages until one has a match or none is left
+  stop: () => void
+  refresh: () => void // updates the statuses of the first rows, which stay even if they no longer match
+}
+
+// The most recent list. The Back button restores it, including the progress of a search.
+let last: Found | undefined
+
+// neighbours returns a message's neighbours in the list from which it was opened.
+export const neighbours = (id: string): { newer: string | undefined; older: string | undefined } | undefined => {
+  const items = last?.items ?? []
+  const n = items.findIndex(m => m.id === id)
+  return n < 0 ? undefined : { newer: items[n - 1]?.id, older: items[n + 1]?.id }
+}
+
+// remember updates a message in the most recent list.
+export function remember(m: Message): void {
+  if (last !== undefined) last.items = last.items.map(old => (old.id === m.id ? { ...m, match: old.match } : old))
+}
+
+type Page = Schemas['MessageList'] & Lookup
+
+// lookUp finds the messages that have a key. It also tries the key as a message's number and as a webhook-id.
+async function lookUp(key: string, cursor: string | undefined, signal: AbortSignal): Promise<Page> {
+  const {
+    items: found,
+    next,
+    indexing
+  } = await call('get', '/lookup', { query: { key, cursor, limit: pageSize }, signal })
+  const items = found.map(f => f.message)
+  const page = { items, next, indexing, values: found.flatMap(f => f.lookup_values ?? []).map(v => v.value) }
+  const head =
+    cursor === undefined && /^(msg_[\w#-]+|[1-9]\d{0,17})$/.test(key)
+      ? await call('get', '/messages/{id}/head', { path: { id: key }, signal }).catch((e: unknown) => {
+          if (!(e instanceof ApiError) || e.problem.status !== 404) throw e
+        })
+      : undefined
+  if (!head || items.some(m => m.id === head.message.id)) return page
+  if (!key.startsWith('msg_')) return { ...page, numbered: head.message }
+  return { ...page, items: [...items, { ...head.message, match: { in: 'webhook_id', text: key } }] }
+}
+
+export function useMessageList(filter: Filter, by: By | undefined, text: string | undefined): List {
+  const key = JSON.stringify([filter, by, text])
+  const [state, setState] = useState<{ found?: Found; error?: ApiError; busy: boolean }>({ busy: true })
+  const control = useRef(new AbortController())
+  const load = async (from: Found | undefined, signal: AbortSignal) => {
+    let found: Found = from ?? { key, items: [], searched: 0, failed: 0, unsearched: 0 }
+    const before = found.items.length
+    do {
+      const cursor = found.next
+      const page: Page =
+        by === 'key'
+          ? await lookUp(text!, cursor, signal)
+          : await call('get', '/messages', {
+              query: { ...filter, ...(by && { [by]: text }), cursor, limit: pageSize } as never,
+              signal
+            })
+      found = {
+        key,
+        items: [...found.items, ...page.items],
+        next: page.next,
+        stopped: page.next !== undefined && page.items.length < pageSize,
+        values: [...(found.values ?? []), ...(page.values ?? [])],
+        numbered: found.numbered ?? page.numbered,
+        indexing: page.indexing,
+        searched: found.searched + (page.searched?.messages ?? 0),
+        until: page.searched?.until,
+        failed: found.failed + (page.searched?.failed ?? 0),
+        failure: found.failure ?? page.searched?.failure,
+        unsearched: found.unsearched + (page.searched?.unsearched ?? 0),
+        unsearchedDetail: found.unsearchedDetail ?? page.searched?.unsearched_detail
+      }
+      last = found
+      history.replaceState('listed', '') // marks this entry of the browser's history
+      setState({ found, busy: true })
+    } while (from !== undefined && found.items.length === before && found.next !== undefined)
+    setState({ found, busy: false })
+  }
+  // The previous list's rows stay visible only while the new list loads.
+  const own = (found: Found | undefined) => (found?.key === key ? found : undefined)
+  const begin = (from: Found | undefined) => {
+    control.current.abort()
+    const { signal } = (control.current = new AbortController())
+    setState(s => ({ found: s.found, busy: true }))
+    load(from, signal).catch((error: unknown) => {
+      if (!signal.aborted) setState(s => ({ found: own(s.found), busy: false, error: error as ApiError }))
+    })
+  }
+  useEffect(() => {
+    if (last?.key === key && history.state === 'listed') setState({ found: last, busy: false })
+    else begin(undefined)
+    return () => control.current.abort()
+  }, [key])
+  return {
+    key,
+    found: state.found,
+    error: state.error,
+    busy: state.busy,
+    more: () => begin(own(state.found)),
+    refresh: () => {
+      const messages = state.found?.items.slice(0, maxSelected).map(m => m.id) ?? []
+      if (messages.length === 0) return
+      call('get', '/messages', { query: { messages: messages.join(), limit: maxSelected } }).then(
+        ({ items }) => {
+          for (const m of items) remember(m)
+          setState(s => ({ ...s })) // remember has changed the list in place
+        },
+        () => {} // the job's own card reports an unreachable server
+      )
+    },
+    stop: () => {
+      control.current.abort()
+      setState(s => ({ ...s, busy: false }))
+    }
+  }
+}

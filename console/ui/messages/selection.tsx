@@ -1,0 +1,241 @@
+// The actions on all matches of the list of messages, or on its selected rows.
+import { type JSX, useState } from 'view'
+import { call, root, type Schemas } from '../api'
+import { useWithHost } from '../handlers/host'
+import { createJob, PaceField, PlanTable } from '../jobs/dialog'
+import { FollowJob } from '../jobs/progress'
+import { commandOf, handlersText, verbs } from '../jobs/text'
+import { ActionDialog } from '../lib/action-dialog'
+import { Command } from '../lib/copy'
+import { countPages } from '../lib/count-pages'
+import { count } from '../lib/format'
+import { useLoad } from '../lib/load'
+import { ErrorBox } from '../lib/page'
+import type { Me } from '../signin'
+import { bodyFilter, type Filter } from './filters'
+import { type List, pageSize } from './list'
+import { EraseDialog } from './message'
+import { ReplayNotes } from './replay-notes'
+import { RetryNotes, useRetryNotes } from './retry-notes'
+
+const actions = {
+  replay: [
+    'finished',
+    'The chosen handlers get these messages again, oldest first. No other handler does. ' +
+      'An app that skips known event IDs ignores them.'
+  ],
+  retry: [
+    'parked or failed',
+    'Their parked and failed deliveries are retried now, oldest first. Nothing that was delivered is sent again.'
+  ],
+  discard: ['parked', 'Their parked deliveries are discarded. You can still replay them later.']
+} as const
+type Action = keyof typeof actions
+
+const ended = ['DONE', 'DISCARDED', 'UNROUTED', 'DUPLICATE']
+
+// hasCondition reports whether a filter has a condition besides the given ones.
+const hasCondition = (filter: Filter, ...besides: string[]) =>
+  Object.entries(filter).some(([name, value]) => value !== undefined && !besides.includes(name))
+
+interface Props {
+  filter: Filter
+  list: List
+  live: boolean
+  clear?: () => void
+  me: Me
+}
+
+// matchesText names all matches with their number, as far as it is known.
+const matchesText = (n: Schemas['Count'] | undefined): string =>
+  n === undefined
+    ? 'Counting the matches…'
+    : n.at_least
+      ? `All matches, at least ${count(n.count)}`
+      : n.count < 2
+        ? ['No matches any more', '1 match'][n.count]!
+        : `All ${count(n)} matches`
+
+// Selection offers the actions on what the list shows with this filter. It follows the job in place.
+export function Selection(p: Props): JSX.Element {
+  const { filter, me } = p
+  const [ask, setAsk] = useState<Action | 'erase'>()
+  const [job, setJob] = useState<string>()
+  const close = () => setAsk(undefined)
+  const rows = filter['messages']?.split(',').length
+  const [changes, setChanges] = useState(0) // a job changes what a filter by status matches
+  const found = p.list.found?.key === p.list.key ? p.list.found : undefined
+  // The list has the number if it is complete. A search that couldn't fill a page is too slow to repeat.
+  const asks = found && rows === undefined && (p.live || changes > 0 || (found.next && found.items.length >= pageSize))
+  const matches = useLoad(
+    async signal =>
+      asks
+        ? await countPages(page => call('get', '/messages', { query: { ...filter, ...page } as never, signal }))
+        : undefined,
+    `${Boolean(asks)} ${changes}`,
+    p.live ? 10000 : 0
+  )
+  const total = asks ? matches.data : found && { count: found.items.length, at_least: found.next !== undefined }
+  const changed = () => {
+    setChanges(n => n + 1)
+    p.list.refresh()
+  }
+  const query = new URLSearchParams(Object.entries(filter).filter((e): e is [string, string] => e[1] !== undefined))
+  return (
+    <>
+      <div class={p.clear ? 'selection picked' : 'selection'} role="group" aria-label="Actions on messages">
+        <b>
+          {rows !== undefined
+            ? `${count(rows)} ${p.clear ? 'selected' : 'shown'}`
+            : matches.error
+              ? 'All matches'
+              : matchesText(total)}
+        </b>
+        {me.may('operate')
+          ? (Object.keys(actions) as Action[]).map(action => (
+              <button key={action} type="button" onClick={() => setAsk(action)}>
+                {verbs[action]}…
+              </button>
+            ))
+          : null}
+        <a class="button" href={`${root}/api/v1/export/messages?${query}`} title="Save as JSON Lines" download>
+          Export
+        </a>
+        {p.clear ? (
+          <button type="button" class="plain" onClick={p.clear}>
+            Clear selection
+          </button>
+        ) : null}
+        {me.may('admin') && me.everything && hasCondition(filter, 'notices') ? (
+          <button type="button" class="plain erase" onClick={() => setAsk('erase')}>
+            Erase…
+          </button>
+        ) : null}
+      </div>
+      {job === undefined ? null : <FollowJob key={job} id={job} changed={changed} />}
+      {ask === 'erase' ? (
+        <EraseDialog target={filter} close={close} />
+      ) : ask === undefined ? null : (
+        <SelectionDialog action={ask} filter={filter} close={close} done={setJob} />
+      )}
+    </>
+  )
+}
+
+// dryRun counts an action's deliveries, and names the handlers that may have some.
+async function dryRun(action: Action, filter: Schemas['JobFilter'], signal: AbortSignal) {
+  const body = { action, filter, handlers: ['*'], dry_run: true }
+  const plan = (await call('post', '/jobs', { body, signal })) as Schemas['JobPlan']
+  // If counting stopped early, any handler may have deliveries.
+  const others = plan.at_least ? (await call('get', '/handlers', { signal })).items.map(h => h.name) : []
+  const names = new Set([filter.handler ?? [], Object.keys(plan.handlers ?? {}), others].flat())
+  return { action, plan, names: [...names] }
+}
+
+// SelectionDialog counts the deliveries at each handler with a dry run, and lets the operator choose among them.
+function SelectionDialog(p: {
+  action: Action
+  filter: Filter
+  close: () => void
+  done: (job: string) => void
+}): JSX.Element {
+  const [listed] = useState(p.filter) // the operator confirms what was counted
+  const { status, ...conditions } = bodyFilter(listed)
+  const filter = { ...conditions, message_status: status, all: !hasCondition(listed, 'status', 'notices') || undefined }
+  // A replay of what has failed is a retry. Only the filter decides which is meant. If the deliveries' statuses did, the
+  // same clicks would send duplicates to healthy handlers as soon as a retry has begun.
+  const listsFinished = status?.every(s => ended.includes(s)) ?? Boolean(filter.delivered_from || filter.delivered_to)
+  const [action, setAction] = useState(p.action === 'replay' && !listsFinished ? 'retry' : p.action)
+  const counted = useLoad(signal => dryRun(action, filter, signal), action)
+  const { plan, names = [] } = (counted.data?.action === action ? counted.data : undefined) ?? {}
+  const [choice, setChoice] = useState<string[]>()
+  const [pace, setPace] = useState(0)
+  const withHost = useWithHost()
+  const at = (name: string) => plan?.handlers?.[name] ?? 0
+  const late = (name: string) => plan?.late?.[name] ?? 0
+  // A handler that has only late events is healthy, and they could overwrite its newer states.
+  const onlyLate = (name: string) => late(name) > 0 && late(name) >= at(name)
+  const handlers = choice ?? names.filter(name => name === (filter.handler ?? name) && !onlyLate(name))
+  const amount = (n: number) => count({ count: n, at_least: plan?.at_least })
+  const n = handlers.reduce((n, name) => n + at(name), 0)
+  const ready = handlers.length > 0 && (n > 0 || plan?.at_least === true)
+  const repeats = useRetryNotes(action === 'retry' && ready ? { filter, handlers } : undefined)
+  const searched = plan?.searched
+  const job = { action, filter, handlers, pace }
+  // The command for all handlers would refuse late events.
+  const retriesAll =
+    action === 'retry' && !handlers.some(late) && handlers.length > 1 && handlers.length === names.length
+  return (
+    <ActionDialog
+      title={`${verbs[p.action]} ${filter.messages === undefined ? 'all matches' : 'the selected messages'}?`}
+      act={
+        ready
+          ? `${verbs[p.action]} ${amount(n)} ${handlersText(p.action, handlers.length === 1 ? handlers.map(withHost) : handlers)}`
+          : verbs[p.action]
+      }
+      danger={action === 'discard'}
+      close={p.close}
+      ready={ready && repeats !== undefined}
+      onAct={async reason => p.done(await createJob({ ...job, reason }))}
+    >
+      {p.action !== 'replay' ? null : (
+        <label class="wide">
+          Deliveries
+          <select
+            value={action}
+            onChange={e => {
+              setAction(e.currentTarget.value as Action)
+              setChoice(undefined)
+            }}
+          >
+            <option value="retry">Failed and parked</option>
+            <option value="replay">Finished</option>
+          </select>
+        </label>
+      )}
+      {plan === undefined ? null : <p>{actions[action][1]}</p>}
+      {action === 'retry' && listed['status'] === 'FAILED' ? (
+        <p>This list has no parked deliveries. To send those too, choose the status “Parked or failed”.</p>
+      ) : null}
+      <ErrorBox error={counted.error} retry={counted.reload} />
+      {plan === undefined ? (
+        <p class="empty">{counted.error === undefined ? 'Counting…' : ''}</p>
+      ) : plan.deliveries === 0 && !plan.at_least ? (
+        <p class="empty">
+          No {actions[action][0]} deliveries match.
+          {action === p.action ? '' : ' To send what was already delivered, choose “Finished”.'}
+        </p>
+      ) : (
+        <>
+          <fieldset class="targets">
+            <legend>Handlers</legend>
+            {names.map(name => (
+              <label key={name}>
+                <input
+                  type="checkbox"
+                  checked={handlers.includes(name)}
+                  onChange={() => setChoice(names.filter(h => handlers.includes(h) !== (h === name)))}
+                />{' '}
+                <span>{withHost(name)}</span> {late(name) > 0 ? <small>{count(late(name))} late</small> : null}{' '}
+                <b>{amount(at(name))}</b>
+              </label>
+            ))}
+          </fieldset>
+          <PlanTable plan={{ ...plan, groups: plan.groups.filter(g => handlers.includes(g.handler)) }} />
+          {action === 'discard' ? null : (
+            <div class="caveats">
+              <RetryNotes of={repeats} />
+              <ReplayNotes to={handlers.map(name => ({ name, deliveries: at(name), late: late(name) }))} />
+            </div>
+          )}
+          {action === 'discard' ? null : <PaceField pace={pace} set={setPace} deliveries={n} />}
+          {ready ? <Command text={commandOf(retriesAll ? { ...job, handlers: ['*'] } : job)} /> : null}
+        </>
+      )}
+      {searched?.failed ? <p>The expression failed on {count(searched.failed)} more, which are left out.</p> : null}
+      {searched?.unsearched ? (
+        <p>{count(searched.unsearched)} more couldn’t be searched completely, and are left out.</p>
+      ) : null}
+    </ActionDialog>
+  )
+}

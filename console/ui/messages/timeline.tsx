@@ -1,0 +1,149 @@
+// What happened to a message, in order of time.
+import type { JSX } from 'view'
+import type { Schemas } from '../api'
+import { capital } from '../lib/format'
+import { lazy } from '../lib/lazy'
+import { link } from '../lib/router'
+import { Time } from '../lib/time'
+import { actionWords } from '../system/audit-words'
+
+const SentBody = lazy(async () => (await import('../on-demand')).SentBody)
+
+type Event = Schemas['Event']
+
+// A Row is one event, or consecutive equal failures of one delivery. It has the first failure and the time of the
+// last.
+type Row = Event & { times: number; extras: number; until: string }
+
+// fold merges consecutive equal failures of each delivery. Events of other deliveries don't interrupt a run.
+export function fold(events: Event[]): Row[] {
+  const rows: Row[] = []
+  const latest = new Map<string | undefined, Row>()
+  for (const e of events) {
+    const row = latest.get(e.delivery)
+    const equal = (['kind', 'detail', 'class', 'sent_body', 'sent_size'] as const).every(f => row?.[f] === e[f])
+    if (e.kind === 'failed' && row !== undefined && equal) {
+      row.times++
+      row.extras += e.extra ? 1 : 0
+      row.until = e.at
+    } else {
+      rows.push({ ...e, times: 1, extras: e.extra ? 1 : 0, until: e.at })
+      latest.set(e.delivery, rows.at(-1)!)
+    }
+  }
+  return rows
+}
+
+export const pause = (a: string, b: string): string => {
+  const s = (+new Date(b) - +new Date(a)) / 1000
+  return s < 1
+    ? `${Math.round(s * 1000)} ms`
+    : s < 90
+      ? `${s.toFixed(1)} s`
+      : s < 5400
+        ? `${Math.round(s / 60)} min`
+        : `${Math.round(s / 3600)} h`
+}
+
+// words has the title of each kind of event, and the word that joins it to the handler's name.
+const words: Record<Exclude<Event['kind'], 'acted'>, [title: string, before?: string]> = {
+  received: ['Received'],
+  verified: ['Verified'],
+  stored: ['Stored'],
+  routed: ['Routed', 'to'],
+  claimed: ['Attempt started', 'for'],
+  failed: ['Attempt failed', 'at'],
+  parked: ['Parked', 'for'],
+  done: ['Delivered', 'to'],
+  discarded: ['Discarded', 'for'],
+  replayed: ['Replay queued', 'for'],
+  due: ['Next attempt', 'for'],
+  lease_ends: ['Lease expires', 'for'],
+  unrouted: ['Unrouted'],
+  different: ['Different body or query'],
+  duplicate: ['Duplicate'],
+  quarantined: ['Quarantined'],
+  stale: ['Result reported too late', 'for'],
+  undecided: ['Expression failed', 'for']
+}
+
+// titleOf names an operator's action by its verb, such as "Retried".
+function titleOf(e: Row): [title: string, before?: string] {
+  if (e.kind === 'acted') return [capital(actionWords(e.detail ?? '')[1]), 'for']
+  if (e.times > 1) return [`${e.times} attempts failed`, 'at']
+  return e.extra ? ['Extra attempt failed', 'at'] : (words[e.kind] ?? [capital(e.kind)])
+}
+
+export function Timeline({ events, start }: { events: Event[]; start: string }): JSX.Element {
+  const [first, ...later] = fold(events.filter(e => e.kind !== 'claimed' || e === events.at(-1) || e.sent_size))
+  // Events of one commit are shown on one line.
+  const same = later.filter(e => e.at === first?.at && (e.kind === 'verified' || e.kind === 'stored'))
+  const shown =
+    first === undefined
+      ? []
+      : [
+          {
+            ...first,
+            detail: [first, ...same]
+              .map(e => (e === first ? '' : e.kind + ' ') + (e.detail ?? '').replace(/, as the provider.*/, ''))
+              .join(', ')
+              .replace('verified no verification:', 'not verified because')
+          },
+          ...later.filter(e => !same.includes(e))
+        ]
+  return (
+    <ol class="timeline">
+      {shown.map((e, i) => (
+        <Entry key={i} of={e} after={i === 0 ? '' : '+' + pause(start, e.at)} />
+      ))}
+    </ol>
+  )
+}
+
+function Entry({ of: e, after }: { of: Row; after: string }): JSX.Element {
+  const [title, before = 'for'] = titleOf(e)
+  const detail = [e.kind === 'routed' || e.kind === 'acted' ? '' : e.detail, e.reason].filter(Boolean).join(' ')
+  return (
+    <li class={e.kind}>
+      <Time at={e.at} />
+      <span>
+        <b>{title}</b>
+        {e.handler === undefined ? null : (
+          <>
+            {` ${before} `}
+            <a href={link('/messages', { handler: e.handler })}>{e.handler}</a>
+          </>
+        )}
+        {e.actor === undefined ? null : ` by ${e.actor}`}
+        {e.job === undefined ? null : (
+          <>
+            {', in '}
+            <a class="link" href={link('/jobs/' + e.job)}>
+              job {e.job}
+            </a>
+          </>
+        )}
+        <small>
+          {e.superseded_by === undefined ? (
+            detail
+          ) : (
+            <>
+              superseded by{' '}
+              <a class="link" href={link('/messages/' + e.superseded_by)}>
+                message {e.superseded_by}
+              </a>
+            </>
+          )}
+          {e.times > 1 ? (
+            <>
+              , last at <Time at={e.until} />
+              {e.extras > 0 ? `; ${e.extras} of them extra, which used up no retry` : ''}
+            </>
+          ) : null}
+        </small>
+      </span>
+      <small title="Time since the message was received">{after}</small>
+      {e.sent_size === undefined ? null : <SentBody of={e} />}
+    </li>
+  )
+}

@@ -1,0 +1,150 @@
+// Instructions for setting up a provider, and the result of a test event.
+import { type JSX, useState } from 'view'
+import { call, type Schemas } from '../api'
+import { Copy } from '../lib/copy'
+import { capital, sentence } from '../lib/format'
+import { useLoad } from '../lib/load'
+import { link } from '../lib/router'
+import { quote } from '../lib/shell'
+
+// unreachable returns the reason why providers can't reach a URL, or "" if the URL may be public.
+function unreachable(url: string | undefined): string {
+  const host = url === undefined || !URL.canParse(url) ? '' : new URL(url).hostname
+  return /^(localhost|127\..*|\[::1\])$/.test(host)
+    ? `${host} is a loopback address`
+    : /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/.test(host)
+      ? `${host} is a private address`
+      : ''
+}
+
+// Address shows the URL to enter at the provider, with advice if the provider can't reach it. parameter is the
+// source's secret_parameter.
+export function Address(p: {
+  url: string
+  provider: string
+  vendor: string
+  parameter?: string | undefined
+  brief?: boolean // omit the advice, because the next step has it
+}): JSX.Element {
+  const { provider, vendor, parameter } = p
+  const url = parameter === undefined ? p.url : `${p.url}?${parameter}=SECRET`
+  const why = p.brief ? '' : unreachable(url)
+  const forward = quote(['stripe', 'listen', '--forward-to', url])
+  return (
+    <>
+      <span class="field">
+        <code>{url}</code> <Copy text={url} label="Copy the URL" />
+      </span>
+      {parameter === undefined ? null : <p class="hint">Replace SECRET with the source’s secret.</p>}
+      {why === '' ? null : (
+        <div class="notice">
+          {capital(vendor)} can’t reach this URL: {why}. Start inboxd with <code>--public-url</code> set to its public
+          address, or use a tunnel.
+          {provider === 'stripe' && forward !== undefined && !url.endsWith('***') ? (
+            <>
+              {' '}
+              The Stripe CLI includes a tunnel, which has its own signing secret:
+              <span class="field">
+                <code>{forward}</code> <Copy text={forward} label="Copy the command" />
+              </span>
+            </>
+          ) : null}
+        </div>
+      )}
+    </>
+  )
+}
+
+// Warnings explains how a source's messages can be forged or missed, and how to prevent it.
+export function Warnings({ items = [] }: { items: string[] | undefined }): JSX.Element {
+  return (
+    <>
+      {items.map(warning => (
+        <div key={warning} class="notice wide" role="note">
+          <b>Warning.</b> {warning}
+        </div>
+      ))}
+    </>
+  )
+}
+
+type Warned = { updated_at: string; warnings?: string[] }
+
+// useChangeWarnings shows the warnings that only the response to a change has. The page shows those of the object.
+export function useChangeWarnings(of: Warned): [JSX.Element, (response: Warned) => void] {
+  const [response, show] = useState<Warned>()
+  const items = response?.updated_at === of.updated_at ? response.warnings : []
+  const shown = <Warnings items={items?.filter(w => !of.warnings?.includes(w))} />
+  return [shown, show]
+}
+
+// Vendor shows a provider's set-up instructions, timeout, retry policy and pitfalls.
+export function Vendor({ of: p, open = false }: { of: Schemas['Provider']; open?: boolean }): JSX.Element {
+  const { vendor, timeout, retries, pitfalls = [] } = p.facts
+  return (
+    <section>
+      {open ? null : <h2>Set-up at {vendor}</h2>}
+      <p class="about">{sentence(p.about)}</p>
+      {timeout === undefined && retries === undefined && pitfalls.length === 0 ? null : (
+        <details>
+          <summary>Notes on {vendor}</summary>
+          <ul class="facts-list">
+            {timeout === undefined ? null : <li>Response timeout: {timeout}.</li>}
+            {retries === undefined ? null : <li>Retries: {sentence(retries)}</li>}
+            {pitfalls.map(f => (
+              <li key={f}>{sentence(f)}</li>
+            ))}
+          </ul>
+        </details>
+      )}
+    </section>
+  )
+}
+
+// Tested shows the result of a test event.
+export function Tested({ of: t }: { of: Schemas['SourceTested'] }): JSX.Element {
+  return t.result === 'refused' ? (
+    <div class="trouble" role="status">
+      <b>The test event was refused.</b> {sentence(t.advice ?? '')}
+    </div>
+  ) : (
+    <div class="job" role="status">
+      The test event is{' '}
+      <a href={link('/messages/' + t.messages[0])}>
+        <b>message {t.messages[0]}</b>
+      </a>
+      {t.result === 'duplicate' ? ', a duplicate' : ''}
+      {t.remarks?.map(remark => `; ${remark}`)}
+    </div>
+  )
+}
+
+// outbox describes outbox sources in the form of a provider. They have no sheet, because inboxd fetches their events.
+const outbox: Schemas['Provider'] = {
+  name: 'outbox',
+  about:
+    'The service writes each event as a row of the table outbox_task, in the transaction of the change that it reports. inboxd fetches it from there.',
+  variants: [
+    {
+      name: '',
+      scheme: 'token',
+      secrets: [{ name: 'secret', about: 'postgres://user:password@host/database', required: true }],
+      message_id: '',
+      body_unsigned: false,
+      answer: ''
+    }
+  ],
+  facts: { vendor: 'Outbox of a service', category: 'generic', sure: 'verified' }
+}
+
+export function useProvider(name: string | undefined): Schemas['Provider'] | undefined {
+  return useLoad(
+    async signal =>
+      name === undefined
+        ? undefined
+        : name === 'outbox'
+          ? outbox
+          : await call('get', '/providers/{name}', { path: { name }, signal }),
+    name ?? ''
+  ).data
+}

@@ -1,0 +1,108 @@
+// The fields of a new source that depend on its provider.
+import type { JSX } from 'view'
+import type { Schemas } from '../api'
+import { ErrorsAt } from '../lib/field-errors'
+import { Field, TextField } from '../lib/form'
+import { capital } from '../lib/format'
+import { SecretField } from '../secrets'
+import { isLong } from '../sources/secrets'
+
+type Provider = Schemas['Provider']
+type ProviderField = Schemas['ProviderField']
+
+// labelOf turns a sheet's name, such as api_version, into words.
+export const labelOf = (f: ProviderField): string => capital(f.name.replaceAll('_', ' ').replace(/\bapi\b/, 'API'))
+
+export const ConfigFields = ({ of }: { of: ProviderField[] }): JSX.Element => (
+  <>
+    {of.map(c => (
+      <ErrorsAt key={c.name} field={'settings.config.' + c.name} subject="This value">
+        <TextField label={labelOf(c)} hint={c.about} name={'config.' + c.name} required={c.required} />
+      </ErrorsAt>
+    ))}
+  </>
+)
+
+// SecretFields asks for a variant's secrets. With canWait, a required one can be entered later.
+export function SecretFields(p: {
+  provider: Provider
+  variant: Schemas['ProviderVariant']
+  canWait: boolean
+}): JSX.Element {
+  const { provider, variant, canWait } = p
+  const first = provider.name === 'outbox' ? 'URL of its database' : 'Secret'
+  return (
+    <ErrorsAt field="secrets" subject={provider.name === 'outbox' ? 'The URL' : 'The secret'}>
+      {variant.secrets?.map((s, i) => (
+        <Field
+          key={s.name}
+          label={i === 0 ? first : labelOf(s)}
+          hint={s.about + (s.required && canWait ? '. You can enter it later' : '')}
+        >
+          <SecretField
+            name={'secret.' + s.name}
+            long={isLong(provider, variant.name)}
+            required={s.required && !canWait}
+          />
+        </Field>
+      ))}
+    </ErrorsAt>
+  )
+}
+
+// offeredVariants omits those that were replaced, except the default.
+export const offeredVariants = (provider: Provider): Array<Schemas['ProviderVariant']> =>
+  provider.variants.filter(v => v.replaced_by === undefined || v.name === provider.default)
+
+export const VariantField = (p: { provider: Provider; value: string; set: (name: string) => void }): JSX.Element => (
+  <ErrorsAt field="variant" subject="The variant">
+    <Field label="Variant" hint="the kind of webhook, and how inboxd verifies and orders it">
+      <select value={p.value} onChange={e => p.set(e.currentTarget.value)}>
+        {offeredVariants(p.provider).map(v => (
+          <option key={v.name} value={v.name}>
+            {v.name}
+            {v.replaced_by === undefined ? '' : ` (${v.replaced_by} is recommended)`}
+          </option>
+        ))}
+      </select>
+    </Field>
+  </ErrorsAt>
+)
+
+export const QueueFields = (): JSX.Element => (
+  <>
+    <ErrorsAt field="queue" subject="The queue">
+      <TextField
+        label="Queue"
+        hint="a RabbitMQ, Kafka or NATS URL without a password, or sqs://REGION/ACCOUNT/NAME"
+        name="queue"
+        type="url"
+        required
+        placeholder="amqps://host/vhost?queue=orders"
+      />
+    </ErrorsAt>
+    <ErrorsAt field="credentials" subject="The credentials">
+      <div class="pair">
+        <TextField label="User" hint="optional; for SQS, the access key’s id" name="username" />
+        <TextField label="Password" hint="optional; for SQS, the secret access key" name="password" type="password" />
+      </div>
+    </ErrorsAt>
+  </>
+)
+
+// hmacTemplate is the template of settings for a sender that has no sheet.
+const hmacTemplate = `{
+  "signature": {"in": "header:X-Signature"},
+  "message_id": ["{json:id}"],
+  "message_type": ["{json:type}"]
+}`
+
+export const FormatField = (): JSX.Element => (
+  <ErrorsAt field="settings" subject="The settings">
+    <Field label="Request format" hint="where the signature, id and type are">
+      <textarea name="settings" required spellcheck={false}>
+        {hmacTemplate}
+      </textarea>
+    </Field>
+  </ErrorsAt>
+)

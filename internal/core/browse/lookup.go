@@ -1,0 +1,125 @@
+package browse
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/pg"
+)
+
+// lookUp finds the newest messages that have @key as a lookup value, business key, ordering key or message id. Each
+// has an index. The values of a key with lower: are also compared with @lower.
+const lookUp = `
+SELECT DISTINCT id
+FROM ((SELECT id FROM lookup_value WHERE value = @key AND id < @before ORDER BY id DESC LIMIT @step)
+      UNION ALL
+      (SELECT id FROM lookup_value WHERE value = @lower AND @lower <> @key AND strpos(lookup_key, 'lower:') > 0
+         AND id < @before ORDER BY id DESC LIMIT @step)
+      UNION ALL
+      (SELECT id FROM inbox_message WHERE biz_key = @key AND id < @before ORDER BY id DESC LIMIT @step)
+      UNION ALL
+      (SELECT id FROM inbox_message WHERE ordering_key = @key AND id < @before ORDER BY id DESC LIMIT @step)
+      UNION ALL
+      (SELECT k.id FROM source AS s JOIN inbox_key AS k ON k.source_id = s.id AND k.message_id = @key
+       WHERE k.id < @before)) AS found
+ORDER BY id DESC LIMIT @step`
+
+// Spelling is a stored key that a search term may mean. Lower is for the lookup keys with lower:.
+type Spelling struct{ Key, Lower string }
+
+// Spellings returns the term as it is, and trimmed both with and without a leading #.
+func Spellings(term string) (all []Spelling) {
+	bare := strings.TrimPrefix(strings.TrimSpace(term), "#")
+	for _, text := range []string{term, bare, "#" + bare} {
+		s := Spelling{inbox.StoredKey(text), inbox.StoredKey(strings.ToLower(text))}
+		if text != "" && !slices.Contains(all, s) {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// lookUpQueries is the maximum number of queries per page when a Reach excludes some of the results.
+const lookUpQueries = 10
+
+// LookUp returns a page of the messages that have key as the value of a lookup key, as their business key, ordering key
+// or message id, newest first, with their deliveries and LookupValues. It searches all sources that within allows.
+// It tries all Spellings of the key.
+func (db *DB) LookUp(
+	ctx context.Context, within *inbox.Reach, key string, after inbox.DeliveryID, limit int,
+) (page inbox.Page[*inbox.MessageState], err error) {
+	page.Next = after
+	for range lookUpQueries {
+		messages, next, err := db.lookUp(ctx, key, page.Next.Message, limit-len(page.Items))
+		if err != nil {
+			return page, fmt.Errorf("look up a key: %w", pg.MapError(err))
+		}
+		for _, m := range messages {
+			if within.Source(m.SourceID) {
+				m.Limit(within)
+				page.Items = append(page.Items, m)
+			}
+		}
+		page.Next = (inbox.DeliveryID{Message: next})
+		if next == 0 || len(page.Items) == limit || within == nil {
+			break
+		}
+	}
+	return page, nil
+}
+
+// lookUp reads the next messages with ids below before. It returns the id to continue below, or 0 at the end.
+func (db *DB) lookUp(
+	ctx context.Context, key string, before int64, limit int,
+) (messages []*inbox.MessageState, next int64, err error) {
+	if before == 0 {
+		before = math.MaxInt64
+	}
+	var ids []int64
+	for _, s := range Spellings(key) { // each has its own query, because the best plan depends on the value
+		args := pgx.StrictNamedArgs{"key": s.Key, "lower": s.Lower, "before": before, "step": limit + 1}
+		rows, _ := db.pool.Query(ctx, lookUp, pg.Planned, args)
+		if ids, err = pgx.AppendRows(ids, rows, pgx.RowTo[int64]); err != nil {
+			return nil, 0, err
+		}
+	}
+	slices.Sort(ids)
+	slices.Reverse(ids)
+	ids = slices.Compact(ids)
+	if len(ids) > limit {
+		ids = ids[:limit]
+		next = ids[limit-1]
+	}
+	if len(ids) > 0 {
+		// A key is kept longer than its message, so there may be fewer messages than ids.
+		w := walkArgs{before: ids[0] + 1, first: slices.Min(ids), ids: ids, step: len(ids)}
+		if messages, _, _, err = stepMessages(ctx, db.pool, w); err == nil {
+			err = errors.Join(addDeliveries(ctx, db.pool, messages), db.addLookupValues(ctx, messages))
+		}
+	}
+	return messages, next, err
+}
+
+const readLookupValues = `SELECT id, lookup_key, value FROM lookup_value WHERE id = ANY (@ids) ORDER BY id, lookup_key`
+
+func (db *DB) addLookupValues(ctx context.Context, messages []*inbox.MessageState) error {
+	ids := pg.Column(messages, func(m **inbox.MessageState) int64 { return (*m).ID })
+	rows, _ := db.pool.Query(ctx, readLookupValues, pg.Planned, pgx.StrictNamedArgs{"ids": ids})
+	var (
+		id    int64
+		value inbox.LookupValue
+	)
+	_, err := pgx.ForEachRow(rows, []any{&id, &value.Key, &value.Value}, func() error {
+		m := messages[slices.Index(ids, id)]
+		m.LookupValues = append(m.LookupValues, value)
+		return nil
+	})
+	return err
+}

@@ -1,0 +1,107 @@
+// Package sourcekeys says what the keys of a source's messages mean: which lane a message joins, of which object it is
+// a state, and whether a key is counted for each tenant.
+package sourcekeys
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// keySheets is the part of providers.Catalog that knows that.
+type keySheets interface {
+	Objects(*inbox.Source) (read func(*inbox.Message) string, names func(messageType string) bool)
+	PerTenant(*inbox.Source) (orderingKey, bizKey bool)
+	LanesPerTenant(*inbox.Source) bool
+}
+
+// parentSheets is the part that sheets with parent keys need in addition.
+type parentSheets interface {
+	OwnKey(*inbox.Source) func(*inbox.Message) string
+}
+
+// Both are found by type assertion.
+var (
+	_ keySheets    = (*providers.Catalog)(nil)
+	_ parentSheets = (*providers.Catalog)(nil)
+)
+
+// Keys describes the keys of one version of a source.
+type Keys struct {
+	OwnKey                       func(*inbox.Message) string // nil if no message has its parent's key
+	OrderPerTenant, BizPerTenant bool
+	Lanes                        LaneRule
+
+	source *inbox.Source // a snapshot keeps the pointer of an unchanged source
+	object func(*inbox.Message) string
+}
+
+var (
+	// Without sheets, the caller has chosen the ordering keys.
+	callersKeys = &Keys{object: func(m *inbox.Message) string { return m.OrderingKey }}
+	unknownKeys = &Keys{object: func(*inbox.Message) string { return "" }}
+)
+
+// Reader finds and caches the Keys of sources. It is safe for concurrent use.
+type Reader struct {
+	Sheets   any // usually a *providers.Catalog; may be nil
+	Snapshot func() *inbox.Snapshot
+
+	bySource sync.Map // of *Keys, by the source's id
+}
+
+// Of returns the keys of a source in the current snapshot.
+func (r *Reader) Of(sourceID int64) *Keys { return r.OfSource(r.Snapshot().SourceByID(sourceID)) }
+
+// OfSource returns the keys of a source, which may be nil.
+func (r *Reader) OfSource(source *inbox.Source) *Keys {
+	sheets, ok := r.Sheets.(keySheets)
+	if !ok {
+		return callersKeys
+	}
+	if source == nil || source.Name == inbox.OwnSource {
+		return unknownKeys
+	}
+	if known, ok := r.bySource.Load(source.ID); ok && known.(*Keys).source == source {
+		return known.(*Keys)
+	}
+	keys := &Keys{source: source, Lanes: laneRuleOf(sheets, source)}
+	keys.object, _ = sheets.Objects(source)
+	if parents, ok := sheets.(parentSheets); ok {
+		keys.OwnKey = parents.OwnKey(source)
+	}
+	if source.TenantKey != "" {
+		keys.OrderPerTenant, keys.BizPerTenant = sheets.PerTenant(source)
+	}
+	r.bySource.Store(source.ID, keys)
+	return keys
+}
+
+// StateKey is equal for the messages that are states of one object, and "" if a message names no object. The hash
+// keeps the index small, and senders can't make two collide. Messages with and without an event time get different
+// keys: comparing some by time and others by arrival could form a cycle.
+func (r *Reader) StateKey(m *inbox.Message) string {
+	object := r.Of(m.SourceID).object(m)
+	fetchedFrom, _ := m.Headers.Fetched()
+	// A gap check's arrival doesn't show an event's age. A time from a wrong clock would supersede all later states.
+	ageUnknown := (fetchedFrom != "" && m.EventTime.IsZero()) || time.Until(m.EventTime) > 24*time.Hour
+	if object == "" || ageUnknown {
+		return ""
+	}
+	text := fmt.Appendf(nil, "%d %q %q %q %t", m.SourceID, m.Tenant, m.MessageType, object, m.EventTime.IsZero())
+	sum := sha256.Sum256(text)
+	return string(sum[:])
+}
+
+// LaneKey returns the key of a message's lanes: its ordering key, and its tenant if tenants have their own lanes.
+func (r *Reader) LaneKey(m *inbox.Message) string {
+	if m.Tenant == "" || m.OrderingKey == "" || r.Of(m.SourceID).Lanes != PerTenant {
+		return m.OrderingKey
+	}
+	return pg.WithTenant(m.OrderingKey, m.Tenant)
+}

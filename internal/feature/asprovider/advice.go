@@ -1,0 +1,84 @@
+package asprovider
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/lib/resign"
+)
+
+// Fits reports whether as_provider could be set for the handler: it is called over HTTP with the message's own body.
+func Fits(h *inbox.Handler) bool {
+	return handlerkind.TraitsOf(h).AsProvider && h.Transform == ""
+}
+
+// Check refuses the settings that contradict as_provider.
+func Check(h *inbox.Handler) error {
+	refuse := func(field, detail string) error { return &inbox.InvalidError{Field: field, Detail: detail} }
+	if h.SignedURL != "" {
+		if err := inbox.CheckPublicURL(h.SignedURL); err != nil {
+			return refuse("signed_url", err.Error())
+		}
+	}
+	switch {
+	case !h.AsProvider && h.SignedURL != "":
+		return refuse("signed_url", "needs as_provider; without it, inboxd signs no URL")
+	case !h.AsProvider && h.CheckAnswer:
+		return refuse("check_answer", "needs as_provider, because it is for an app that was written for the provider")
+	case !h.AsProvider:
+		return nil
+	case h.Transform != "":
+		return refuse("as_provider", "can't be combined with a transform, because the provider never sent that body")
+	case !Fits(h):
+		return refuse("as_provider", "needs a handler with an http or https URL and without a format")
+	}
+	return nil
+}
+
+// Limits returns a warning for each source whose messages a handler with as_provider gets without a new signature.
+// h is nil for a listener.
+func (b *Builder) Limits(h *inbox.Handler, subscribes func(string) bool, sources []*inbox.Source) (warnings []string) {
+	for _, source := range sources {
+		if !subscribes(source.Name) {
+			continue
+		}
+		scheme, _ := b.Sheets.ResignScheme(source)
+		why := b.whyWithheld(h, source, scheme.Kind)
+		if whyUnsigned[scheme.Kind] != "" {
+			why = scheme.String()
+		}
+		if why != "" {
+			warnings = append(warnings, fmt.Sprintf("as_provider and the source %s: %s", source.Name, why))
+		}
+	}
+	return warnings
+}
+
+// Lifetime returns how long the signature of a source's provider is valid. It returns 0 if the signature doesn't
+// expire, or if as_provider can't replace it.
+func Lifetime(sheets Sheets, source *inbox.Source) time.Duration {
+	if scheme, err := sheets.ResignScheme(source); err == nil && scheme.Kind == resign.SharedSecret {
+		return scheme.Lifetime
+	}
+	return 0
+}
+
+// Suggest returns advice to set as_provider, if the handler lacks it and the signature of one of its sources expires.
+func Suggest(sheets Sheets, h *inbox.Handler, sources []*inbox.Source) (advice string, ok bool) {
+	if h.AsProvider || !Fits(h) {
+		return "", false
+	}
+	for _, source := range sources {
+		if !h.SubscribesTo(source.Name) {
+			continue
+		}
+		if lifetime := Lifetime(sheets, source); lifetime > 0 {
+			return fmt.Sprintf("The signature of the provider %s expires after about %s. If your app verifies it, the app "+
+				"will refuse later retries and replays. To have each attempt signed again, run: "+
+				"inboxd handlers change %s --as-provider", source.Provider, resign.Short(lifetime), h.Name), true
+		}
+	}
+	return "", false
+}

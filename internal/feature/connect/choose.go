@@ -1,0 +1,311 @@
+// Package connect chooses the settings that keep an app right through an outage, if the app was written for its
+// provider. It also finds the safeguards that an installation lacks, and stores which of them operators do without.
+package connect
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
+	"github.com/inboxd/inboxd/internal/lib/shell"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// PathToken is the Setting of the choice for which the caller must generate a secret.
+const PathToken = "path_token"
+
+// breakerFailures is the default concurrency, so one failed attempt in each slot opens the breaker.
+const breakerFailures = 10
+
+// passAfter is the default of the first backoff, so a message is passed only if its first retry fails too.
+const passAfter = 5 * time.Second
+
+// Choice is the decision on one setting of a source or its handler.
+type Choice struct {
+	Setting string // the field's name in the API
+	Value   any    // nil if the setting stays off
+	Reason  string
+
+	shown      string // stands for a Value that is too long to show
+	warning    string // what the user must know of the choice without reading its reason
+	listedLast bool   // it is newer than the others, which keep their places in the list that programs read
+
+	// These fields describe a stored source or handler without the setting. cost is "" if that is no finding.
+	cost, flags    string
+	advisedVariant string // the one that flags names, if any
+	handlerLacks   func(*inbox.Handler) bool
+}
+
+// Shown formats the value for people.
+func (c Choice) Shown() string {
+	switch c.Value.(type) {
+	case nil:
+		return "off"
+	case bool, []string:
+		return "on"
+	}
+	return cmp.Or(c.shown, fmt.Sprint(c.Value))
+}
+
+// Plan has the choices for a source and for its handler. None of them discards a message.
+type Plan struct {
+	Variant         providers.Variant // the one that the source has
+	Source, Handler []Choice
+
+	scheme resign.Scheme
+	setup  sheetsetup.Facts
+	hasKey bool // the source's messages have an ordering key
+}
+
+// List returns all choices in the order in which they are shown.
+func (p *Plan) List(h *inbox.Handler) []Choice {
+	var first, last []Choice
+	for _, c := range slices.Concat(p.Source, p.Handler, concurrency(h)) {
+		if c.listedLast {
+			last = append(last, c)
+		} else {
+			first = append(first, c)
+		}
+	}
+	return slices.Concat(first, last, p.urlChoice())
+}
+
+// NeedsSecret reports whether the source can't verify a request without a secret.
+func (p *Plan) NeedsSecret() bool { return len(p.Variant.Secrets) > 0 && p.Variant.Secrets[0].Required }
+
+// OrderNeeds returns the name of a further secret that ordering needs, unless the source is known to have it.
+func (p *Plan) OrderNeeds() string { return p.setup.OrderNeeds }
+
+// Choose computes the plan for a source. It keeps the values that the source has. A source that has no ID yet and
+// names no variant gets the recommended one. An error is an *inbox.InvalidError.
+func Choose(catalog *providers.Catalog, source inbox.Source) (Plan, error) {
+	p, ok := catalog.Provider(source.Provider)
+	if !source.TakesRequests() || source.Provider == inbox.ProviderQueue {
+		return Plan{}, &inbox.InvalidError{Field: "provider", Detail: "must send webhooks; use inboxd sources create"}
+	} else if !ok {
+		return Plan{}, &inbox.InvalidError{Field: "provider", Detail: "is unknown; see inboxd providers list"}
+	}
+	if source.ID == 0 && source.Variant == "" {
+		source.Variant = newest(p, p.Default)
+	}
+	v, ok := p.Variant(cmp.Or(source.Variant, p.Unnamed))
+	if !ok {
+		detail := fmt.Sprintf("must be one of %q. %s", p.VariantNames(), p.About)
+		return Plan{}, &inbox.InvalidError{Field: "variant", Detail: detail}
+	}
+	scheme, err := catalog.ResignScheme(&source)
+	if err != nil {
+		return Plan{}, err
+	}
+	setup := catalog.Setup(&source)
+	hasKey, spans := catalog.OrderingKey(&source)
+	return Plan{
+		Variant: v,
+		scheme:  scheme,
+		setup:   setup,
+		hasKey:  hasKey,
+		Source: slices.Concat(variant(p, v, source.LookupKeys), pathToken(&source, scheme), keys(p, &source, v),
+			gapCheck(p, &source)),
+		Handler: slices.Concat(asProvider(&source, scheme), ordering(hasKey, spans, setup.OrderNeeds), recovery(),
+			checkAnswer(scheme)),
+	}, nil
+}
+
+// newest follows the variants that replace the named one.
+func newest(p *providers.Provider, name string) string {
+	if v, _ := p.Variant(name); v.ReplacedBy != "" {
+		return newest(p, v.ReplacedBy)
+	}
+	return name
+}
+
+func variant(p *providers.Provider, v providers.Variant, lookupKeys []string) []Choice {
+	c := Choice{Setting: "variant", Value: v.Name, Reason: "You chose it."}
+	switch best := newest(p, v.Name); {
+	case len(p.Variants) == 1:
+		return nil
+	case best != v.Name:
+		c.Reason = "You chose it, but the sheet recommends " + best + "."
+		c.warning = "You chose --variant " + v.Name + ", but " + best + " is recommended. For the difference, see: " +
+			"inboxd providers show " + p.Name
+	case best == newest(p, p.Default):
+		c.Reason = "The sheet recommends it."
+	}
+	if corrected := newestWithoutParents(p, v); corrected.Name != v.Name {
+		c.flags = "--variant " + corrected.Name
+		c.advisedVariant = corrected.Name
+		if len(lookupKeys) > 0 && len(outdatedKeys(v, corrected)) > 0 {
+			c.flags = variantFlags(lookupKeys, v, corrected)
+		}
+		c.cost = "The variant " + v.Name + " may give events a wrong id, type or key. A change can alter ids and " +
+			"types, so read `inboxd providers show " + p.Name + "` first."
+	}
+	return []Choice{c}
+}
+
+func pathToken(source *inbox.Source, scheme resign.Scheme) []Choice {
+	c := Choice{Setting: PathToken, Value: true, flags: "--new-path-token"}
+	switch {
+	case scheme.Kind == resign.Nothing:
+		c.Reason = "The provider sends no signature, password or token, so the URL must be secret."
+	case scheme.NeedsPathToken:
+		c.Reason = "The sheet asks for a secret URL, because the signature alone doesn't stop every forgery."
+	default:
+		return nil
+	}
+	if len(source.AccessKeys) == 0 {
+		c.cost = c.Reason + " The old URL then gets 404, so enter the new one at the provider immediately."
+	}
+	return []Choice{c}
+}
+
+func keys(p *providers.Provider, source *inbox.Source, v providers.Variant) (choices []Choice) {
+	if len(source.LookupKeys) == 0 && len(v.LookupKeys) > 0 {
+		advised := v.LookupKeys
+		if corrected := newestWithoutParents(p, v); len(outdatedKeys(v, corrected)) > 0 {
+			advised = withNewKeys(advised, v, corrected) // the same review advises that variant
+		}
+		choices = append(choices, Choice{
+			Setting: "lookup_keys", Value: v.LookupKeys, flags: lookupFlags(advised),
+			Reason: "inboxd lookup finds events by the values that the sheet suggests.",
+			cost:   "After an outage, inboxd lookup may not find the events of an order or a customer.",
+		})
+	}
+	if source.TenantKey == "" && v.TenantKey != "" {
+		choices = append(choices, Choice{
+			Setting: "tenant_key", Value: v.TenantKey, flags: shell.Flag("--tenant-key", v.TenantKey),
+			Reason: "Accounts that share the source are told apart.",
+			cost:   "If several accounts share the source, their backlogs can't be told apart, and equal ids share a key.",
+		})
+	}
+	return choices
+}
+
+func lookupFlags(keys []string) string {
+	flags := make([]string, len(keys))
+	for i, key := range keys {
+		flags[i] = shell.Flag("--lookup-key", key)
+	}
+	return strings.Join(flags, " ")
+}
+
+// gapCheck is never a finding, because the operator may have no API key.
+func gapCheck(p *providers.Provider, source *inbox.Source) []Choice {
+	switch {
+	case p.Events == nil:
+		return nil
+	case source.APIKey == "":
+		return []Choice{{Setting: "on_gap", Reason: "The gap check needs the provider's API key."}}
+	}
+	return []Choice{{Setting: "on_gap", Value: source.OnGap, Reason: "The gap check finds events that never arrived."}}
+}
+
+func asProvider(source *inbox.Source, scheme resign.Scheme) []Choice {
+	c := Choice{Setting: "as_provider", Value: true, Reason: scheme.String(), flags: "--as-provider"}
+	switch scheme.Kind {
+	case resign.PlainSecret:
+		c.cost = "An app that checks the password or token of " + source.Provider + " refuses events without it."
+	case resign.SharedSecret:
+		c.cost = "An app that verifies the signature of " + source.Provider + " may refuse retries, replays and fetched " +
+			"events. An app that verifies inboxd's signature doesn't need this."
+	}
+	const forInboxd = " If the app was written for inboxd, accept this finding instead, because the setting changes "
+	switch {
+	case c.cost == "":
+	case scheme.Splits:
+		c.cost += forInboxd + "the body from one item to the provider's whole form. It could then miss every event " +
+			"without an error."
+	case source.KeepPath:
+		c.cost += forInboxd + "the path of its requests."
+	}
+	c.handlerLacks = func(h *inbox.Handler) bool {
+		if scheme.Kind == resign.PlainSecret && (!h.Credentials.Empty() || !slices.Contains(h.Sources, source.Name)) {
+			return false // the setting wouldn't give it the secret
+		}
+		return !h.AsProvider && isHTTP(h) && h.Transform == ""
+	}
+	return []Choice{c}
+}
+
+func isHTTP(h *inbox.Handler) bool { return handlerkind.Of(h) == handlerkind.HTTP }
+
+func ordering(hasKey bool, spans, needs string) []Choice {
+	reason := "An object's events keep their order of arrival, unless one keeps failing."
+	switch {
+	case !hasKey:
+		return []Choice{{Setting: "ordering", Reason: "The source's messages have no ordering key."}}
+	case spans != "":
+		return []Choice{{Setting: "ordering", Reason: "The key is a whole " + spans + ", so unrelated events would wait."}}
+	case needs != "":
+		reason = unorderedWithout(needs)
+	}
+	return []Choice{{
+		Setting: "ordering", Value: inbox.OrderingKey, flags: "--ordering key --when-parked skip --pass-rejected",
+		Reason:       reason,
+		cost:         "After an outage, retries arrive in any order, so an old event can overwrite a newer state.",
+		handlerLacks: func(h *inbox.Handler) bool { return h.Ordering != inbox.OrderingKey },
+	}, {
+		Setting: "when_parked", Value: inbox.WhenParkedSkip, flags: "--when-parked skip",
+		Reason: "A parked event doesn't hold up later ones.",
+		cost:   "A parked event holds up the later events of its key until an operator acts.",
+		handlerLacks: func(h *inbox.Handler) bool {
+			return h.Ordering == inbox.OrderingKey && h.WhenParked != inbox.WhenParkedSkip
+		},
+	}}
+}
+
+// recovery returns the choices that don't depend on the sheet.
+func recovery() []Choice {
+	return []Choice{{
+		Setting: "breaker_failures", Value: breakerFailures, flags: fmt.Sprint("--breaker-failures ", breakerFailures),
+		Reason:       "While the app is unreachable, events keep their retries.",
+		cost:         "An outage uses up retries, and afterwards each event still waits for its own backoff.",
+		handlerLacks: func(h *inbox.Handler) bool { return h.Breaker.Failures == 0 && !h.Pull },
+	}, {
+		Setting: "pass_rejected", Value: true, flags: "--pass-rejected",
+		Reason: "A failing event doesn't block others. It is sent up to 25 times in 10 minutes, then less often.",
+		cost: "A quiet app's events wait for their backoff after an outage. With ordering, an event that the app " +
+			"rejects blocks its key through all retries.",
+		handlerLacks: func(h *inbox.Handler) bool { return !h.PassRejected && isHTTP(h) },
+	}, {
+		Setting: "keep_answers", Value: true, flags: "--keep-answers",
+		Reason:       "The start of each answer is kept, in case the app reports an error with 200.",
+		cost:         "If the app answers 200 with an error during an outage, nothing shows which events to replay.",
+		handlerLacks: func(h *inbox.Handler) bool { return !h.KeepAnswers && isHTTP(h) },
+	}, {
+		Setting: "pass_after", Value: passAfter.String(), listedLast: true,
+		Reason: "Later events soon pass one that the app rejects, because it may need them first.",
+	}}
+}
+
+// checkAnswer has no cost, because doctor reports a handler without the setting even without --production.
+func checkAnswer(scheme resign.Scheme) []Choice {
+	if scheme.Answer == nil {
+		return nil
+	}
+	return []Choice{{Setting: "check_answer", Value: true, listedLast: true, Reason: scheme.Answer.String()}}
+}
+
+// concurrency explains the handler's slots, which only the user can choose. They are the first limit that apps meet.
+func concurrency(h *inbox.Handler) []Choice {
+	const rate = "An app that takes 200 ms gets up to %d events a second"
+	if h.MaxConcurrency <= h.Concurrency {
+		return []Choice{{
+			Setting: "concurrency", Value: h.Concurrency,
+			Reason: fmt.Sprintf(rate+". --max-concurrency lets that rise.", 5*h.Concurrency),
+		}}
+	}
+	return []Choice{
+		{Setting: "concurrency", Value: h.Concurrency, Reason: fmt.Sprintf(rate+" at first.", 5*h.Concurrency)},
+		{
+			Setting: "max_concurrency", Value: h.MaxConcurrency,
+			Reason: fmt.Sprintf("In a backlog that rises up to %d, unless the answers slow down or fail.", 5*h.MaxConcurrency),
+		},
+	}
+}

@@ -1,0 +1,136 @@
+package orderbreak
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/lib/tally"
+)
+
+const (
+	inSources = `(@sources::bigint[] IS NULL OR source_id = ANY (@sources))`
+
+	// readBreaks reads a handler's replays last, so that they can't hide a break that opens an incident.
+	readBreaks = withHandlers + `
+SELECT h.handler, b.id, b.broken_at, b.replayed, b.resend
+FROM h CROSS JOIN LATERAL (
+    SELECT * FROM order_break WHERE handler_id = h.handler AND resend <> '{}' AND ` + inSources + `
+    ORDER BY replayed, broken_at DESC, id DESC LIMIT @most
+) AS b
+WHERE @handlers::bigint[] IS NULL OR h.handler = ANY (@handlers)
+ORDER BY b.broken_at DESC, b.id DESC`
+
+	readOfHandler = `
+SELECT ` + suspectColumns + ` FROM order_break WHERE handler_id = @handler AND ` + inSources + `
+ORDER BY broken_at DESC NULLS LAST, examined_at NULLS FIRST, id DESC LIMIT @most`
+
+	readIsFetched = `SELECT EXISTS (SELECT FROM inbox_message WHERE id = @id AND ` + pg.IsFetched + `)`
+
+	maxCounted  = 1000   // of one handler
+	maxExamined = 10_000 // for one repair
+	maxResent   = 500    // the limit of the filter by numbers
+)
+
+// Measure returns the known breaks of order, by handler.
+func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]tally.OrderBreaks, error) {
+	var (
+		handler, late int64
+		at            time.Time
+		replayed      bool
+		resend        []int64
+	)
+	all := make(map[int64]tally.OrderBreaks)
+	rows, _ := conn.Query(ctx, readBreaks, pg.Planned, pg.WithReach(within, pgx.StrictNamedArgs{"most": maxCounted}))
+	_, err := pgx.ForEachRow(rows, []any{&handler, &late, &at, &replayed, &resend}, func() error {
+		b, known := all[handler]
+		if !known {
+			b.Latest = late
+			b.Last = at
+		}
+		if b.At.IsZero() && !replayed {
+			b.At = at
+		}
+		if slices.Contains(resend, unlisted) {
+			b.TooLong = min(cmp.Or(b.TooLong, late), late)
+		}
+		b.Count++
+		var fits bool
+		b.Resend, fits = withResent(b.Resend, resend)
+		b.AtLeast = b.Count == maxCounted
+		b.More = b.More || !fits || b.AtLeast
+		all[handler] = b
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return all, markFetched(ctx, conn, all)
+}
+
+// markFetched sets TooLongIsFetched, which decides what the operator can do about a long key.
+func markFetched(ctx context.Context, conn pg.Conn, all map[int64]tally.OrderBreaks) error {
+	for handler, b := range all {
+		if b.TooLong == 0 {
+			continue
+		}
+		args := pgx.StrictNamedArgs{"id": b.TooLong}
+		if err := conn.QueryRow(ctx, readIsFetched, pg.Planned, args).Scan(&b.TooLongIsFetched); err != nil {
+			return err
+		}
+		all[handler] = b
+	}
+	return nil
+}
+
+// ToResend returns the messages that restore a handler's order now. It doesn't wait for the leader, but searches and
+// examines by itself, so an operator can run the repair right after a replay.
+//
+// more is true if another repair may have to follow: some messages don't fit, or a fetched one will be sent after newer
+// ones, because a job goes by the numbers.
+func ToResend(
+	ctx context.Context, conn pg.Conn, keys OwnKeys, within *inbox.Reach, handler int64,
+) (messages []int64, more bool, err error) {
+	if _, err := sweep(ctx, conn); err != nil {
+		return nil, false, err
+	}
+	args := pg.WithReach(within, pgx.StrictNamedArgs{"handler": handler, "most": maxExamined})
+	delete(args, "handlers")
+	suspects, err := readSuspects(ctx, conn, readOfHandler, args)
+	isFull := false
+	for page := range slices.Chunk(suspects, examinePage) {
+		if err = examine(ctx, conn, keys, page); err != nil {
+			break
+		}
+		for _, s := range page {
+			var fits bool
+			messages, fits = withResent(messages, s.resend)
+			isFull = isFull || !fits
+			more = more || !slices.IsSorted(s.resend)
+		}
+		if isFull {
+			break
+		}
+	}
+	if err != nil {
+		return nil, false, fmt.Errorf("choose the messages that restore the order: %w", pg.MapError(err))
+	}
+	return messages, more || isFull, nil
+}
+
+// withResent adds the messages of one object to a sorted list. It leaves all of them out if the list would get too
+// long, because a part of them would end in a stale state.
+func withResent(list, resend []int64) (_ []int64, fits bool) {
+	both := slices.Compact(slices.Sorted(slices.Values(slices.Concat(list, resend))))
+	both = slices.DeleteFunc(both, func(message int64) bool { return message == unlisted })
+	if len(both) <= maxResent {
+		return both, true
+	}
+	return list, false
+}

@@ -1,0 +1,14 @@
+// Package signin stores operators' tokens and the console's sessions, and resolves a token's scope.
+package signin
+
+import (
+	"github.com/inboxd/inboxd/internal/core/pg"
+)
+
+// DB runs the SQL of tokens and sessions. postgres.DB embeds it, so each exported method is a public name.
+type DB struct {
+	pool pg.Pool
+}
+
+// NewDB returns a DB that runs its statements on pool.
+func NewDB(pool pg.Pool) *DB { return &DB{pool: pool} }

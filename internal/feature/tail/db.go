@@ -1,0 +1,14 @@
+// Package tail follows the messages and attempts as they are committed, for `inboxd tail`, the console and listeners.
+package tail
+
+import (
+	"github.com/inboxd/inboxd/internal/core/pg"
+)
+
+// DB runs the SQL of the tail and of listeners. postgres.DB embeds it, so each exported method is a public name.
+type DB struct {
+	pool pg.Pool
+}
+
+// NewDB returns a DB that runs its statements on pool.
+func NewDB(pool pg.Pool) *DB { return &DB{pool: pool} }
