@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"fmt"
 	"net/http"
+	"os"
 	"os/exec"
 	"reflect"
 	"regexp"
@@ -37,11 +38,7 @@ func TestRealReceivers(t *testing.T) {
 		"--secret-file", rig.TempFile(t, adyenKey), "--settings", adyenOlderMode)
 	paddle, advice := i.Say(t, 0, "connect", "paddle", "--to", "http://"+shop.address+"/paddle/webhook/",
 		"--secret-file", rig.TempFile(t, paddleKey))
-	sendAddress := regexp.MustCompile(`echo .*X-Forwarded-For.* --credentials-file -`).FindString(advice)
-	if sendAddress == "" {
-		t.Fatalf("connect has no command for an app that checks Paddle's address:\n%s", advice)
-	}
-	i.Shell(t, strings.Replace(sendAddress, "ADDRESS", "192.0.2.10", 1))
+	i.Shell(t, strings.Replace(addressCommand(t, advice), "NAME", "paddle", 1))
 
 	const objects = 3
 	codes := []string{"AUTHORISATION", "CAPTURE", "REFUND"}
@@ -81,6 +78,25 @@ func TestRealReceivers(t *testing.T) {
 	if got := rig.Read[map[string][]string](t, []byte(stored)); !reflect.DeepEqual(got, want) {
 		t.Errorf("the shop has stored %v, want %v", got, want)
 	}
+}
+
+// addressCommand follows the link in connect's advice, and returns the manual's command that lets a handler send
+// X-Forwarded-For.
+func addressCommand(t *testing.T, advice string) string {
+	t.Helper()
+	link := regexp.MustCompile(`X-Forwarded-For, see (docs/\S+\.md)`).FindStringSubmatch(advice)
+	if link == nil {
+		t.Fatalf("connect has no link for an app that checks Paddle's address:\n%s", advice)
+	}
+	page, err := os.ReadFile("../../" + link[1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	command := regexp.MustCompile(`echo .*X-Forwarded-For.*\s+inboxd .* --credentials-file -`).Find(page)
+	if command == nil {
+		t.Fatalf("%s has no command that lets a handler send X-Forwarded-For", link[1])
+	}
+	return string(command)
 }
 
 func adyenNotification(order int, code string) string {
