@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"strings"
-
-	"github.com/jackc/pgx/v5"
 )
 
 type allCommand struct {
@@ -59,8 +56,8 @@ func (cmd *allCommand) Run(ctx context.Context, p *Program) error {
 			if err := drop(); err != nil {
 				return err
 			}
-			if databaseURL, drop, err = createDatabase(ctx, serverURL, "inboxd_bench"); err != nil {
-				return err
+			if databaseURL, drop, err = createDatabase(ctx, serverURL); err != nil {
+				return errors.Join(append(errs, err)...)
 			}
 		}
 		args := strings.Fields(one.args)
@@ -75,6 +72,7 @@ func (cmd *allCommand) Run(ctx context.Context, p *Program) error {
 		bench, err := p.parse(args)
 		var more []figure
 		if err == nil {
+			bench.flags().DatabaseURL = cmd.DatabaseURL
 			more, err = measureOn(ctx, databaseURL, bench, p.Err)
 		}
 		if err != nil {
@@ -96,33 +94,4 @@ func (p *Program) parse(args []string) (benchmark, error) {
 		return nil, fmt.Errorf("%s is not a benchmark", args[0])
 	}
 	return bench, nil
-}
-
-// createDatabase creates an empty database on the server, and returns its URL and a function that drops it. An
-// existing database with that name is dropped first.
-func createDatabase(ctx context.Context, serverURL, name string) (databaseURL string, drop func() error, err error) {
-	to, err := url.Parse(serverURL)
-	if err != nil || to.Scheme == "" {
-		return "", nil, errors.New("--database-url must be a URL, such as postgres://user@host/database")
-	}
-	to.Path = "/" + name
-	quoted := pgx.Identifier{name}.Sanitize()
-	remove := `DROP DATABASE IF EXISTS ` + quoted + ` WITH (FORCE)`
-	run := func(ctx context.Context, statements ...string) error {
-		conn, err := pgx.Connect(ctx, serverURL)
-		if err != nil {
-			return fmt.Errorf("connect to the benchmark's server: %w", err)
-		}
-		defer conn.Close(context.WithoutCancel(ctx))
-		for _, statement := range statements {
-			if _, err := conn.Exec(ctx, statement); err != nil {
-				return fmt.Errorf("create or drop a database for the benchmark: %w", err)
-			}
-		}
-		return nil
-	}
-	if err := run(ctx, remove, `CREATE DATABASE `+quoted); err != nil {
-		return "", nil, err
-	}
-	return to.String(), func() error { return run(context.WithoutCancel(ctx), remove) }, nil
 }

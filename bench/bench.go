@@ -5,7 +5,6 @@ package bench
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -71,15 +70,18 @@ var actor = inbox.Actor{Name: "inboxd bench"}
 
 // database has the flags that all benchmarks share.
 type database struct {
-	DatabaseURL string        `type:"url" placeholder:"URL" help:"URL of an empty PostgreSQL database for the benchmark. By default, a temporary PostgreSQL server is started and removed afterwards."`
+	DatabaseURL string        `type:"url" placeholder:"URL" help:"URL of a PostgreSQL server to measure. The benchmark creates its own databases there and drops them afterwards, so the role needs CREATEDB. By default, a temporary PostgreSQL server is started and removed afterwards."`
 	CommitDelay time.Duration `help:"Add this delay to each commit of the temporary PostgreSQL server, to simulate a cloud disk."`
 	HugePages   bool          `help:"Use huge pages for the shared buffers of the temporary PostgreSQL server. Requires Linux and root."`
 	JSON        bool          `help:"Print the results as JSON."`
 }
 
-// open returns the database URL, and a function that stops the temporary server if one was started.
+// ownsServer reports whether the server is the temporary one, whose settings and log a benchmark may use.
+func (b *database) ownsServer() bool { return b.DatabaseURL == "" }
+
+// open returns the server's URL, and a function that stops the temporary server if one was started.
 func (b *database) open(ctx context.Context, log io.Writer) (url string, stop func(), err error) {
-	if b.DatabaseURL != "" {
+	if !b.ownsServer() {
 		if b.CommitDelay > 0 || b.HugePages {
 			return "", nil, errors.New(
 				"--commit-delay and --huge-pages apply only to the temporary PostgreSQL server; omit --database-url",
@@ -203,12 +205,19 @@ func setDefaults(ctx context.Context, conn *pgx.Conn, value string, settings ...
 
 // emptyTables makes each run start from the same state.
 func emptyTables(ctx context.Context, conn *pgx.Conn) error {
-	for _, statement := range []string{
-		`TRUNCATE inbox_key, inbox_biz_key, inbox_message, delivery, lane, outcome, attempt`, `CHECKPOINT`,
-	} {
-		if _, err := conn.Exec(ctx, statement); err != nil {
-			return fmt.Errorf("empty the tables: %w", err)
-		}
+	const truncate = `TRUNCATE inbox_key, inbox_biz_key, inbox_message, delivery, lane, outcome, attempt`
+	if _, err := conn.Exec(ctx, truncate); err != nil {
+		return fmt.Errorf("empty the tables: %w", err)
+	}
+	return checkpoint(ctx, conn)
+}
+
+// checkpoint writes the changed pages to disk, so that this doesn't happen during a measurement. It does nothing if the
+// role lacks the privilege.
+func checkpoint(ctx context.Context, conn *pgx.Conn) error {
+	const ifAllowed = `DO 'BEGIN CHECKPOINT; EXCEPTION WHEN insufficient_privilege THEN NULL; END'`
+	if _, err := conn.Exec(ctx, ifAllowed); err != nil {
+		return fmt.Errorf("make a checkpoint: %w", err)
 	}
 	return nil
 }
@@ -259,11 +268,24 @@ func newChild(ctx context.Context, path string, args ...string) (*child, error) 
 	if err != nil {
 		return nil, err
 	}
-	c := &child{cmd: exec.CommandContext(ctx, cmp.Or(path, self), args...)}
+	c := &child{cmd: exec.CommandContext(ctx, self, args...)}
+	if path != "" {
+		c.cmd = otherBuild(ctx, path, args...)
+	}
 	c.cmd.Cancel = func() error { return c.cmd.Process.Signal(syscall.SIGTERM) }
 	c.cmd.WaitDelay = 10 * time.Second
 	c.cmd.Stderr = &c.stderr
 	return c, nil
+}
+
+// otherBuild returns a command of another build of inboxd. It gets none of inboxd's variables, because an earlier
+// release would use them, and for example take in the files of the installation's spool.
+func otherBuild(ctx context.Context, path string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, path, args...)
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		return strings.HasPrefix(variable, "INBOXD_")
+	})
+	return cmd
 }
 
 func (c *child) start() error {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"os/exec"
 
 	"github.com/jackc/pgx/v5"
 
@@ -52,7 +51,7 @@ func recommendedVariant(ctx context.Context, program string) (string, error) {
 		return "", nil
 	}
 	var stripe providers.Provider
-	shown, err := exec.CommandContext(ctx, program, "providers", "show", "stripe", "--json").Output()
+	shown, err := otherBuild(ctx, program, "providers", "show", "stripe", "--json").Output()
 	if err == nil {
 		err = json.Unmarshal(shown, &stripe)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
 	"slices"
 	"strings"
 
@@ -22,7 +21,7 @@ type e2eCommand struct {
 	Runs        string `default:"all" help:"Runs after the bare one: all, none, or a list from docs/benchmarks.md."`
 	Against     string `placeholder:"FILE" type:"existingfile" help:"Another build of inboxd to compare with. It runs in turns with this one, on a database of its own."`
 
-	Spool bool `env:"-" help:"Repeat the runs with one unordered and one ordered handler with a spool that isn't needed, in the folder for temporary files."`
+	Spool bool `help:"Repeat the runs with one unordered and one ordered handler with a spool that isn't needed, in the folder for temporary files."`
 
 	CPUProfile     string `placeholder:"FILE" help:"File to write a CPU profile to. It covers the inboxd server in the last run with one unordered handler."`
 	PullProfile    string `placeholder:"FILE" help:"Like --cpu-profile, for the last run with a pull handler."`
@@ -176,11 +175,10 @@ func (r e2eRun) figures(name string) []figure {
 func prepareOtherBuild(ctx context.Context, program, ownURL string) (_ e2eSubject, remove func() error, err error) {
 	other := e2eSubject{program: program, sourceURL: ownURL}
 	var drop func() error
-	if other.databaseURL, drop, err = createDatabase(ctx, ownURL, "inboxd_bench_other"); err != nil {
+	if other.databaseURL, drop, err = createDatabase(ctx, ownURL); err != nil {
 		return other, nil, err
 	}
-	output, err := exec.CommandContext(ctx, program, "migrate", "up", "--database-url="+other.databaseURL).
-		CombinedOutput()
+	output, err := otherBuild(ctx, program, "migrate", "up", "--database-url="+other.databaseURL).CombinedOutput()
 	if err == nil {
 		other.conn, err = pgx.Connect(ctx, other.databaseURL)
 	}

@@ -130,19 +130,28 @@ type benchmark interface {
 	// measure gets an empty database with inboxd's schema and a connection to it.
 	measure(ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer) ([]figure, error)
 	prepare(ctx context.Context, databaseURL string) error
+	flags() *database
 }
 
-// run runs one benchmark on its database and prints the figures.
-func (b *database) run(ctx context.Context, p *Program, bench benchmark) error {
-	databaseURL, stop, err := b.open(ctx, p.Err)
+func (b *database) flags() *database { return b }
+
+// run runs one benchmark in a new database and prints the figures.
+func (b *database) run(ctx context.Context, p *Program, bench benchmark) (err error) {
+	serverURL, stop, err := b.open(ctx, p.Err)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	machine, err := describe(ctx, databaseURL)
+	machine, err := describe(ctx, serverURL)
 	if err != nil {
 		return err
 	}
+
+	databaseURL, drop, err := createDatabase(ctx, serverURL)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, drop()) }()
 	figures, err := measureOn(ctx, databaseURL, bench, p.Err)
 	if len(figures) == 0 {
 		return err
@@ -180,7 +189,13 @@ func (b *database) prepare(ctx context.Context, databaseURL string) error {
 }
 
 // describe returns one line that describes the machine and the PostgreSQL server.
-func describe(ctx context.Context, databaseURL string) (string, error) {
+func describe(ctx context.Context, serverURL string) (_ string, err error) {
+	// The commits below would reach the logical replication clients of the database that serverURL names.
+	databaseURL, drop, err := createDatabase(ctx, serverURL)
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, drop()) }()
 	conn, err := pgx.Connect(ctx, databaseURL)
 	if err != nil {
 		return "", fmt.Errorf("connect to the benchmark's database: %w", err)

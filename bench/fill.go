@@ -126,11 +126,14 @@ FROM generate_series(1, 4) AS n ON CONFLICT (name) WHERE deleted_at IS NULL DO N
 		return err
 	}
 	for _, statement := range []string{
-		`SELECT setval('inbox_message_id', (SELECT max(id) FROM inbox_message))`, `VACUUM ANALYZE`, `CHECKPOINT`,
+		`SELECT setval('inbox_message_id', (SELECT max(id) FROM inbox_message))`, `VACUUM ANALYZE`,
 	} {
 		if _, err := conn.Exec(ctx, statement); err != nil {
-			return fmt.Errorf("vacuum and checkpoint the tables: %w", err)
+			return fmt.Errorf("vacuum the tables: %w", err)
 		}
+	}
+	if err := checkpoint(ctx, conn); err != nil {
+		return err
 	}
 	fmt.Fprintf(log, "filled with %d messages in %s\n", rows, time.Since(started).Round(time.Second))
 	return nil

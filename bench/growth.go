@@ -38,7 +38,7 @@ func (cmd *growthCommand) measure(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer,
 ) (figures []figure, err error) {
 	// Use two databases on one server, so that each round can measure both.
-	emptyURL, drop, err := createDatabase(ctx, databaseURL, "inboxd_bench_empty")
+	emptyURL, drop, err := createDatabase(ctx, databaseURL)
 	if err != nil {
 		return nil, err
 	}

@@ -44,14 +44,14 @@ func (cmd *idleCommand) measure(
 		return nil, err
 	}
 	var proxy *dbproxy.Proxy
-	if cmd.DatabaseURL == "" { // the proxy would drop the TLS settings of another server's URL
+	if cmd.ownsServer() { // the proxy would drop the TLS settings of another server's URL
 		if proxy, err = dbproxy.Start(ctx, databaseURL, 0); err != nil {
 			return nil, err
 		}
 		defer proxy.Close()
 		databaseURL = proxy.URL
 	} else {
-		fmt.Fprintln(log, "traffic isn't counted: that needs the temporary PostgreSQL server")
+		fmt.Fprintln(log, "traffic and statements aren't counted: that needs the temporary PostgreSQL server")
 	}
 	gateway, address, err := startGateway(ctx, databaseURL, "ingest,processor,admin")
 	if err != nil {
@@ -95,9 +95,8 @@ func (cmd *idleCommand) measure(
 		measured("idle: transactions", (committedAfter-committed)/seconds, "1/s").atMost(5),
 	}
 	figures = append(figures, traffic...)
-	if counts, err := logsCSV(ctx, conn); err != nil || !counts {
-		fmt.Fprintln(log, "statements aren't counted: this PostgreSQL server doesn't write a CSV log")
-		return figures, err
+	if !cmd.ownsServer() { // counting changes a setting of the whole server
+		return figures, nil
 	}
 	count, err := cmd.statements(ctx, conn)
 	if err != nil {

@@ -168,7 +168,7 @@ func (cmd *ingestCommand) runOnce(
 
 // gatewayCommand runs the real gateway for a benchmark. With --null, it stores nothing.
 type gatewayCommand struct {
-	gateway.DatabaseSettings
+	childDatabase
 	Roles     []string `default:"ingest"`
 	Flushers  int      `default:"2"`
 	BatchRows int      `default:"256"`
@@ -233,7 +233,7 @@ func (cmd *gatewayCommand) Run(ctx context.Context, p *Program) error {
 // loadCommand is the load generator. It signs all requests before the measurement starts. Each connection has one
 // request in flight.
 type loadCommand struct {
-	gateway.DatabaseSettings
+	childDatabase
 	To          string `required:""`
 	Connections int    `required:""`
 	Messages    int    `required:""`

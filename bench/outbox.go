@@ -161,11 +161,14 @@ func (cmd *outboxCommand) relay(ctx context.Context, conn *pgx.Conn, databaseURL
 SELECT 'account.changed', %s, convert_to(rpad(n::text, %d, '.'), 'UTF8') FROM generate_series(1, %d) AS n`,
 			key, cmd.Size, cmd.Messages),
 		`UPDATE handler SET sources = '{bench,bench_outbox}' WHERE name = 'bench'`,
-		`UPDATE source SET enabled = true WHERE name = 'bench_outbox'`, `CHECKPOINT`,
+		`UPDATE source SET enabled = true WHERE name = 'bench_outbox'`,
 	} {
 		if _, err := conn.Exec(ctx, statement); err != nil {
 			return 0, fmt.Errorf("create the backlog: %w", err)
 		}
+	}
+	if err := checkpoint(ctx, conn); err != nil {
+		return 0, err
 	}
 	gateway, err := startChild(ctx, "bench", "gateway", "--database-url="+databaseURL, "--roles=ingest")
 	if err != nil {

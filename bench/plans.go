@@ -22,6 +22,10 @@ import (
 func (cmd *listsCommand) explain(
 	ctx context.Context, out io.Writer, databaseURL, token string, runs []listsRun,
 ) (err error) {
+	if !cmd.ownsServer() {
+		fmt.Fprintln(out, "no plans: they need the temporary PostgreSQL server")
+		return nil
+	}
 	runs = slices.Clone(runs)
 	runs = slices.DeleteFunc(runs, func(run listsRun) bool { return !strings.HasPrefix(run.path, "/api/") })
 	slices.SortStableFunc(runs, func(a, b listsRun) int { return cmp.Compare(b.median, a.median) })
@@ -32,10 +36,6 @@ func (cmd *listsCommand) explain(
 		return fmt.Errorf("connect to the benchmark's database: %w", err)
 	}
 	defer conn.Close(context.WithoutCancel(ctx))
-	if logged, err := logsCSV(ctx, conn); err != nil || !logged {
-		fmt.Fprintln(out, "no plans: this PostgreSQL server doesn't write a CSV log")
-		return err
-	}
 	if err := errors.Join(
 		setDefaults(ctx, conn, "auto_explain", "session_preload_libraries"),
 		setDefaults(ctx, conn, "0", "auto_explain.log_min_duration"),
@@ -81,12 +81,6 @@ func (cmd *listsCommand) explain(
 		)
 	}
 	return nil
-}
-
-// logsCSV reports whether the server writes a CSV log that SQL can read, as the temporary server does.
-func logsCSV(ctx context.Context, conn *pgx.Conn) (logs bool, err error) {
-	err = conn.QueryRow(ctx, `SELECT pg_current_logfile('csvlog') IS NOT NULL`).Scan(&logs)
-	return logs, err
 }
 
 // logSize returns the size of the log in bytes.

@@ -19,7 +19,7 @@ import (
 
 // processorCommand runs a processor that only reports each attempt, without sending it. The benchmark may kill it.
 type processorCommand struct {
-	gateway.DatabaseSettings
+	childDatabase
 	Failures int // percent
 }
 

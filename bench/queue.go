@@ -9,7 +9,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/postgres"
 )
 
 type queueCommand struct {
@@ -42,6 +44,12 @@ func (cmd *queueCommand) Run(ctx context.Context, p *Program) error { return cmd
 func (cmd *queueCommand) measure(
 	ctx context.Context, conn *pgx.Conn, databaseURL string, log io.Writer,
 ) ([]figure, error) {
+	for i, from := range cmd.From {
+		if err := checkQueueIsEmpty(ctx, conn, databaseURL, from); err != nil {
+			return nil, fmt.Errorf("--from number %d: %w", i+1, err)
+		}
+	}
+
 	in := ingestCommand{Connections: cmd.Connections, Messages: cmd.Messages, Size: cmd.Size}
 	out := deliverCommand{Messages: cmd.Messages, Size: cmd.Size, Concurrency: cmd.Concurrency}
 	return rounds(cmd.Rounds, log, func() ([]figure, error) {
@@ -86,6 +94,45 @@ func (cmd *queueCommand) measure(
 	})
 }
 
+// checkQueueIsEmpty refuses a queue with unread messages, because the benchmark would acknowledge and discard them.
+func checkQueueIsEmpty(ctx context.Context, conn *pgx.Conn, databaseURL, from string) error {
+	if err := errors.Join(registerQueue(ctx, conn, from), deleteQueueSource(ctx, conn)); err != nil {
+		return err
+	}
+	db, err := postgres.Open(ctx, databaseURL, 1)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+
+	unread, err := gateway.QueueBacklog(ctx, db, &inbox.Source{Name: queueSource, Queue: from})
+	if err != nil {
+		return fmt.Errorf("count the queue's messages: %w", err)
+	}
+	if unread > 0 {
+		return fmt.Errorf("the queue isn't empty, and the benchmark would discard its messages (%d); "+
+			"give it a queue of its own", unread)
+	}
+	return nil
+}
+
+const queueSource = "bench-queue"
+
+func registerQueue(ctx context.Context, conn *pgx.Conn, from string) error {
+	// With a fixed time of creation, the sources of all runs own the same NATS consumer.
+	_, err := conn.Exec(ctx, `
+INSERT INTO source (name, provider, queue, created_at) VALUES ($1, 'queue', $2, 'epoch')`, queueSource, from)
+	if err != nil {
+		return fmt.Errorf("register the queue: %w", err)
+	}
+	return nil
+}
+
+func deleteQueueSource(ctx context.Context, conn *pgx.Conn) error {
+	_, err := conn.Exec(ctx, `UPDATE source SET deleted_at = now(), enabled = false WHERE name = $1`, queueSource)
+	return err
+}
+
 // write delivers a backlog to a queue, and returns the messages per second.
 func (cmd *queueCommand) write(ctx context.Context, conn *pgx.Conn, databaseURL, to string) (float64, error) {
 	if err := errors.Join(emptyTables(ctx, conn), register(ctx, conn, to, cmd.Concurrency, false)); err != nil {
@@ -102,11 +149,8 @@ func (cmd *queueCommand) read(ctx context.Context, conn *pgx.Conn, databaseURL, 
 	if err := errors.Join(emptyTables(ctx, conn), register(ctx, conn, "http://127.0.0.1:9/", 10, true)); err != nil {
 		return 0, err
 	}
-	// With a fixed time of creation, the sources of all runs own the same NATS consumer.
-	_, err := conn.Exec(ctx, `
-INSERT INTO source (name, provider, queue, created_at) VALUES ('bench-queue', 'queue', $1, 'epoch')`, from)
-	if err != nil {
-		return 0, fmt.Errorf("register the queue: %w", err)
+	if err := registerQueue(ctx, conn, from); err != nil {
+		return 0, err
 	}
 	var before int
 	const latest = `SELECT last_value FROM inbox_message_id WHERE (SELECT guard_sequences())`
@@ -117,8 +161,7 @@ INSERT INTO source (name, provider, queue, created_at) VALUES ('bench-queue', 'q
 	rate, err := cmd.time(ctx, conn, databaseURL, "ingest", "inbox_key", fmt.Sprintf(`
 SELECT CASE WHEN last_value < %d THEN false ELSE (SELECT count(*) >= %d FROM inbox_key) END FROM inbox_message_id`,
 		before+cmd.Messages, cmd.Messages))
-	_, deleteErr := conn.Exec(ctx, `UPDATE source SET deleted_at = now(), enabled = false WHERE name = 'bench-queue'`)
-	return rate, errors.Join(err, deleteErr)
+	return rate, errors.Join(err, deleteQueueSource(ctx, conn))
 }
 
 // time runs a gateway, and returns the rows added to the table per second, measured from the first rows.

@@ -47,7 +47,7 @@ func (cmd *snapshotCommand) measure(
 ) (figures []figure, err error) {
 	// A snapshot keeps dead rows only in its own database. The other database is filled with about as many messages as
 	// this one will receive.
-	freeURL, drop, err := createDatabase(ctx, databaseURL, "inboxd_bench_free")
+	freeURL, drop, err := createDatabase(ctx, databaseURL)
 	if err != nil {
 		return nil, err
 	}

@@ -17,7 +17,7 @@ import (
 
 type spoolCommand struct {
 	database
-	Spool       string        `env:"-" placeholder:"URL" help:"Bucket or folder for the spool, as for inboxd serve. The benchmark uses a new folder in it, and deletes its files afterwards. By default, it is in the folder for temporary files."`
+	Spool       string        `placeholder:"URL" help:"Bucket or folder for the spool, as for inboxd serve. The benchmark uses a new folder in it, and deletes its files afterwards. By default, it is in the folder for temporary files."`
 	Connections int           `default:"128" help:"Number of client connections. Each has one request in flight."`
 	Messages    int           `default:"60000" help:"Number of messages sent with the database up, and again with it down."`
 	Size        int           `default:"1500" help:"Size of each message body in bytes."`
@@ -39,15 +39,12 @@ func (cmd *spoolCommand) Validate() error {
 // Run measures the spool.
 func (cmd *spoolCommand) Run(ctx context.Context, p *Program) error { return cmd.run(ctx, p, cmd) }
 
-// spoolDatabase is the gateway's database. It is not the benchmark's own, because it refuses connections at times.
-const spoolDatabase = "inboxd_bench_spool"
-
 // spoolBench is a running `bench spool`.
 type spoolBench struct {
 	*spoolCommand
 	control    *pgx.Conn // to the benchmark's own database
 	sourceURL  string    // of that database; the load generator reads the source from it
-	gatewayURL string    // of spoolDatabase
+	gatewayURL string    // of the gateway's database, which refuses connections at times
 }
 
 func (cmd *spoolCommand) measure(
@@ -55,7 +52,7 @@ func (cmd *spoolCommand) measure(
 ) (_ []figure, err error) {
 	b := &spoolBench{spoolCommand: cmd, control: conn, sourceURL: databaseURL}
 	var drop func() error
-	if b.gatewayURL, drop, err = createDatabase(ctx, databaseURL, spoolDatabase); err != nil {
+	if b.gatewayURL, drop, err = createDatabase(ctx, databaseURL); err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, drop()) }()
@@ -226,10 +223,14 @@ func (b *spoolBench) outage(ctx context.Context, gateway *child, address string)
 
 // admitConnections starts or ends an outage of the gateway's database.
 func (b *spoolBench) admitConnections(ctx context.Context, admit bool) error {
-	_, err := b.control.Exec(ctx, fmt.Sprintf(`ALTER DATABASE %s ALLOW_CONNECTIONS %t`, spoolDatabase, admit))
+	cfg, err := pgx.ParseConfig(b.gatewayURL)
+	if err != nil {
+		return err
+	}
+	_, err = b.control.Exec(ctx, fmt.Sprintf(`ALTER DATABASE %s ALLOW_CONNECTIONS %t`, cfg.Database, admit))
 	if err == nil && !admit {
 		_, err = b.control.Exec(ctx,
-			`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = $1 AND usename = user`, spoolDatabase)
+			`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = $1 AND usename = user`, cfg.Database)
 	}
 	if err != nil {
 		return fmt.Errorf("start or end the outage: %w", err)

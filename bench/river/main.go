@@ -1,17 +1,18 @@
 // Command river measures how many no-op jobs per second River (https://riverqueue.com) completes. It gives a baseline
 // for inboxd on the same PostgreSQL server.
 //
-//	go -C bench/river run . --database-url postgres://inboxd@localhost/inboxd
+//	go -C bench/river run . --database-url postgres://inboxd@localhost/postgres
 //
 // It uses the same method and settings as `river bench --num-total-jobs`. All jobs are inserted first, and then one
 // client works through them. A job counts when its completion is committed. The output is one line of JSON. River's
-// tables are in a separate schema, which is dropped afterwards.
+// tables are in a new database on that server, which is dropped afterwards.
 //
 // It is a separate module, so that inboxd doesn't depend on River.
 package main
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -20,6 +21,7 @@ import (
 	"log/slog"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -30,6 +32,9 @@ import (
 	"github.com/riverqueue/river/rivermigrate"
 )
 
+// databasePrefix begins the name of the database that a measurement creates.
+const databasePrefix = "inboxd_bench_river_"
+
 // schema contains River's tables during a measurement.
 const schema = "inboxd_bench_river"
 
@@ -38,7 +43,7 @@ const insertBatch = 5000
 
 func main() {
 	var b bench
-	flag.StringVar(&b.databaseURL, "database-url", "", "URL of the PostgreSQL database to use, postgres://…")
+	flag.StringVar(&b.databaseURL, "database-url", "", "URL of the PostgreSQL server; the role needs CREATEDB")
 	flag.IntVar(&b.jobs, "jobs", 100_000, "number of jobs to run")
 	flag.IntVar(&b.concurrency, "concurrency", 2000, "maximum number of concurrent jobs, 1 to 10000")
 	flag.Parse()
@@ -66,22 +71,33 @@ func (b bench) run(ctx context.Context, out io.Writer) (err error) {
 	if b.jobs < 1 {
 		return fmt.Errorf("--jobs is %d, but must be at least 1", b.jobs)
 	}
-	pool, err := pgxpool.New(ctx, b.databaseURL)
+	cfg, err := pgxpool.ParseConfig(b.databaseURL)
+	if err != nil {
+		return fmt.Errorf("--database-url: %w", err)
+	}
+	server, err := pgx.ConnectConfig(ctx, cfg.ConnConfig)
+	if err != nil {
+		return fmt.Errorf("connect: %w", err)
+	}
+	lasting := context.WithoutCancel(ctx) // an interrupt must leave no database behind
+	defer server.Close(lasting)
+
+	name := databasePrefix + strings.ToLower(rand.Text())
+	if _, err := server.Exec(lasting, `CREATE DATABASE `+name); err != nil {
+		return fmt.Errorf("create a database for River: %w", err)
+	}
+	defer func() {
+		if _, dropErr := server.Exec(lasting, `DROP DATABASE `+name+` WITH (FORCE)`); dropErr != nil {
+			err = errors.Join(err, fmt.Errorf("drop the database %s: %w", name, dropErr))
+		}
+	}()
+
+	cfg.ConnConfig.Database = name
+	pool, err := pgxpool.NewWithConfig(ctx, cfg)
 	if err != nil {
 		return fmt.Errorf("connect: %w", err)
 	}
 	defer pool.Close()
-
-	drop := func(ctx context.Context) error {
-		if _, err := pool.Exec(ctx, `DROP SCHEMA IF EXISTS `+schema+` CASCADE`); err != nil {
-			return fmt.Errorf("remove River's tables: %w", err)
-		}
-		return nil
-	}
-	if err := drop(ctx); err != nil { // left over from a run that was killed
-		return err
-	}
-	defer func() { err = errors.Join(err, drop(context.WithoutCancel(ctx))) }()
 	if err := migrate(ctx, pool); err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// TestRun runs a small benchmark in a database that also has inboxd's own tables.
+// TestRun runs a small benchmark beside inboxd's own database.
 func TestRun(t *testing.T) {
 	t.Parallel()
 	db := pgtest.New(t)
@@ -37,11 +37,12 @@ func TestRun(t *testing.T) {
 	}
 	defer conn.Close(t.Context())
 	var left int
-	if err := conn.QueryRow(t.Context(),
-		`SELECT count(*) FROM pg_class WHERE relname LIKE 'river%'`).Scan(&left); err != nil {
+	if err := conn.QueryRow(t.Context(), `
+SELECT (SELECT count(*) FROM pg_class WHERE relname LIKE 'river%') +
+       (SELECT count(*) FROM pg_database WHERE starts_with(datname, $1))`, databasePrefix).Scan(&left); err != nil {
 		t.Fatal(err)
 	}
 	if left != 0 {
-		t.Errorf("%d of River's tables and indexes are left", left)
+		t.Errorf("%d of River's databases, tables and indexes are left", left)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// envFlags lists the flags that any command reads from INBOXD_{FLAG}. Only serve reads all of its flags from
-// the environment.
+// envFlags lists the flags that a command reads from INBOXD_{FLAG}. serve reads all of its flags from the environment,
+// and the benchmarks read none, because the variables describe an installation.
 var envFlags = []string{
 	"database-url", "secret-keys", "secret-keys-file", "providers-dir", "api", "token", "listen", "admin-listen",
 	"log-level", "archive", "spool", "completion-timeout", "profile", "database-password-file",
@@ -19,8 +19,9 @@ var envFlags = []string{
 func RestrictEnvFlags(k *kong.Kong) error {
 	return kong.Visit(k.Model, func(node kong.Visitable, next kong.Next) error {
 		if command, ok := node.(*kong.Node); ok && command.Name != "serve" {
+			isBenchmark := command.Parent != nil && command.Parent.Name == "bench"
 			for _, flag := range command.Flags {
-				if !slices.Contains(envFlags, flag.Name) {
+				if isBenchmark || !slices.Contains(envFlags, flag.Name) {
 					flag.Envs = nil
 					flag.Tag.Envs = nil
 				}
