@@ -69,7 +69,7 @@ func (t *httpTarget) judge(
 	}
 
 	if newToken {
-		r.Verdict = inbox.VerdictRetry // even if 401 is a permanent status: the token may be the only problem
+		r.Verdict = inbox.VerdictRetry // even if the status is permanent: the token may be the only problem
 		r.Error += "; the next attempt gets a new token"
 	}
 }

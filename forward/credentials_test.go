@@ -397,7 +397,7 @@ func TestForwardFetchesOneToken(t *testing.T) {
 }
 
 // TestForwardForgetsTokenOnce: after a 401, the next attempt fetches a new token. If that token is refused too, it
-// stays cached.
+// stays cached for a minute.
 func TestForwardForgetsTokenOnce(t *testing.T) {
 	t.Parallel()
 	endpoint := newTokenEndpoint(t)

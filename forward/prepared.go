@@ -96,6 +96,7 @@ func (t *httpTarget) prepare(h *inbox.Handler) (*prepared, error) {
 	}
 	if tokens := p.auth.tokens; tokens != nil {
 		tokens.client = t.tokenClient(tokens.roots)
+		tokens.clock = t.cfg.Clock
 	}
 
 	if len(t.prepared) >= maxPrepared {

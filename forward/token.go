@@ -23,20 +23,21 @@ import (
 const tokenTimeout = 10 * time.Second
 
 // tokenSource gets a handler's bearer tokens with the OAuth 2.0 client credentials grant, and caches the latest token
-// until it expires. Only one fetch runs at a time. Concurrent callers wait for it and share its result.
+// until it expires, or until a refused token is due for replacement. Only one fetch runs at a time. Concurrent callers
+// wait for it and share its result.
 type tokenSource struct {
 	config   clientcredentials.Config
-	host     string         // the token endpoint's host
-	roots    *x509.CertPool // trusted CAs for the token endpoint; nil means the default CAs
-	client   *http.Client   // set by prepare
-	fetching chan struct{}  // a semaphore; contains one element while a fetch runs
+	host     string           // the token endpoint's host
+	roots    *x509.CertPool   // trusted CAs for the token endpoint; nil means the default CAs
+	client   *http.Client     // set by prepare
+	clock    func() time.Time // set by prepare
+	fetching chan struct{}    // a semaphore; contains one element while a fetch runs
 
-	mu        sync.Mutex // guards the fields below
-	token     *oauth2.Token
-	lastErr   error // the error of the latest completed fetch
-	fetches   int   // the number of completed fetches
-	discarded bool  // the handler rejected a token, and no new token has been fetched yet
-	suspect   bool  // the token replaced a rejected one, and the handler hasn't accepted it yet
+	mu       sync.Mutex // guards the fields below
+	token    *oauth2.Token
+	lastErr  error // the error of the latest completed fetch
+	fetches  int   // the number of completed fetches
+	standing tokenStanding
 }
 
 func newTokenSource(c *inbox.OAuth2Credential) (*tokenSource, error) {
@@ -58,6 +59,7 @@ func newTokenSource(c *inbox.OAuth2Credential) (*tokenSource, error) {
 			ClientID: c.ClientID, ClientSecret: c.ClientSecret.Reveal(), TokenURL: c.TokenURL, Scopes: c.Scopes,
 			EndpointParams: url.Values{}, AuthStyle: oauth2.AuthStyleInHeader, // auto-detection would cost a second request
 		},
+		clock:    time.Now,
 		fetching: make(chan struct{}, 1),
 	}
 	if c.InBody {
@@ -128,12 +130,12 @@ func (t *tokenSource) get(ctx context.Context) (token, authorization string, err
 	return known.AccessToken, known.Type() + " " + known.AccessToken, nil
 }
 
-// current returns the cached token and the number of completed fetches. If there is no valid token, it returns nil and
+// current returns the cached token and the number of completed fetches. If a new token is needed, it returns nil and
 // the error of the latest fetch.
 func (t *tokenSource) current() (token *oauth2.Token, fetches int, failed error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.token.Valid() {
+	if t.token.Valid() && !t.standing.isDue(t.clock()) {
 		return t.token, t.fetches, nil
 	}
 	return nil, t.fetches, t.lastErr
@@ -164,14 +166,17 @@ func (t *tokenSource) fetch(ctx context.Context, seen int) (*oauth2.Token, error
 	defer t.mu.Unlock()
 	t.fetches++
 	t.lastErr = err
-	if err != nil {
+	switch {
+	case err == nil:
+		t.token = token
+		t.standing.replaced(t.clock())
+	case t.token.Valid() && t.standing.authenticates:
+		// After a 403 the token may still serve other messages, which the endpoint's failure must not stop.
+		t.standing.postpone(t.clock())
+	default:
 		return nil, err
 	}
-
-	t.token = token
-	t.suspect = t.discarded
-	t.discarded = false
-	return token, nil
+	return t.token, nil
 }
 
 var errInvalidToken = errors.New("the token is not a valid header value")
@@ -179,41 +184,19 @@ var errInvalidToken = errors.New("the token is not a valid header value")
 // answered processes the status with which the handler answered a request with the token. It reports whether a retry
 // with a new token may help. t may be nil.
 func (t *tokenSource) answered(token string, status int) (newToken bool) {
-	switch {
-	case t == nil:
+	if t == nil {
 		return false
-	case status == http.StatusUnauthorized:
-		return t.refused(token)
 	}
-	t.accepted(token)
-	return false
-}
 
-// refused discards a token to which the handler answered 401. It reports false, and keeps the token, if a new one is
-// unlikely to help: the token already replaced a rejected one and has never been accepted.
-func (t *tokenSource) refused(token string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-
 	if t.token == nil || t.token.AccessToken != token {
-		return true // another attempt has already discarded it
-	}
-	if t.suspect {
-		return false
+		return refusesToken(status) // it has been replaced since
 	}
 
-	t.token = nil
-	t.discarded = true
-	return true
-}
-
-// accepted notes that the handler answered the token with a status other than 401.
-func (t *tokenSource) accepted(token string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.token != nil && t.token.AccessToken == token {
-		t.suspect = false
-	}
+	now := t.clock()
+	t.standing.answered(status, now)
+	return refusesToken(status) && t.standing.isDue(now)
 }
 
 // failed fills in r for an attempt that sent nothing because no token was available.
