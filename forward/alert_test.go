@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -106,6 +107,23 @@ func TestAlertFailuresHideTheSecret(t *testing.T) {
 			}
 		}
 		r.deliver(t, m)
+	}
+}
+
+func TestAlertWaitsForATeamsWorkflowThatIsTurnedOff(t *testing.T) {
+	t.Parallel()
+	turnedOff := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusBadRequest)
+		fmt.Fprint(w, `{"error":{"code":"WorkflowTriggerIsNotEnabled","message":"Could not execute workflow '1' `+
+			`trigger 'manual' with state 'Suspended': trigger is not enabled."}}`)
+	}))
+	defer turnedOff.Close()
+	r := newAlertRig(t, "teams")
+	r.handler.URL = turnedOff.URL + "/workflows/1?sig=" + alerttest.Secret
+
+	got := r.attempt(t, r.store(inbox.NoticeHandlerFailing, 1))
+	if got.Verdict != inbox.VerdictRetry || !strings.Contains(got.Error, "workflow is turned off") {
+		t.Errorf("attempt = %s, want a retry that names the cause", show(got))
 	}
 }
 

@@ -32,6 +32,10 @@ func (s *Service) Judge(status int, header http.Header, body []byte, now time.Ti
 	if s.inspect != nil {
 		s.inspect(&a, header, body)
 	}
+	if a.Advice != "" { // the body has named the cause, so the status adds nothing
+		return a
+	}
+
 	switch a.Status {
 	case http.StatusTooManyRequests:
 		a.Wait = max(a.Wait, seconds(header.Get("Retry-After")))

@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"bytes"
 	"net/http"
 	"regexp"
 	"strconv"
@@ -50,7 +51,16 @@ func sendTeams(_ *Webhook, d *Delivery) error {
 // teamsError matches the failures that the older Office 365 connectors report with the status 200.
 var teamsError = regexp.MustCompile(`Microsoft Teams endpoint returned HTTP error ([45]\d\d)`)
 
+// teamsTurnedOff is the error code with which a workflow answers 400 while it is disabled, suspended or deleted. Power
+// Automate may turn off a workflow that hasn't been triggered for 90 days.
+const teamsTurnedOff = `"WorkflowTriggerIsNotEnabled"`
+
 func inspectTeams(a *Answer, _ http.Header, body []byte) {
+	if !a.Accepted() && bytes.Contains(body, []byte(teamsTurnedOff)) {
+		a.Advice = "the Microsoft Teams workflow is turned off. Turn it on in Workflows. " +
+			"If it was deleted, create a new one, and set it with --to-file"
+	}
+
 	if match := teamsError.FindSubmatch(body); match != nil && a.Accepted() {
 		a.Status, _ = strconv.Atoi(string(match[1])) // three digits
 	}
