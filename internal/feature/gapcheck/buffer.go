@@ -32,6 +32,11 @@ type eventBuffer struct {
 	events            []providers.Event // in the list's order
 	bytes             int
 	second            listedSecond
+	firstSeconds      firstSeconds // of the followers of events
+}
+
+func newEventBuffer(limit int, order string) *eventBuffer {
+	return &eventBuffer{limit: limit, order: order, firstSeconds: firstSeconds{}}
 }
 
 func (buf *eventBuffer) isNewestFirst() bool { return buf.order == "newest_first" }
@@ -45,7 +50,8 @@ func (buf *eventBuffer) pass(e *providers.Event) {
 		buf.setFollowers()
 		buf.second = listedSecond{unix: e.Time.Unix()}
 	}
-	buf.second.add(e)
+	buf.second.add(e, buf.isNewestFirst())
+	buf.firstSeconds.pass(e)
 }
 
 // setFollowers completes the events of the current second.
@@ -55,6 +61,7 @@ func (buf *eventBuffer) setFollowers() {
 		buf.bytes -= sizeOf(e)
 		e.Followers = buf.second.followers(e.ID, buf.isNewestFirst())
 		buf.bytes += sizeOf(e)
+		buf.firstSeconds.watch(e)
 	}
 }
 
@@ -85,6 +92,7 @@ func (buf *eventBuffer) dropNewer() bool {
 		}
 		return dropped
 	})
+	buf.firstSeconds.keepOnly(buf.events)
 	return true
 }
 
@@ -94,6 +102,12 @@ func (buf *eventBuffer) drain(size int) iter.Seq[[]providers.Event] {
 	events := buf.events
 	buf.events = nil
 	buf.bytes = 0
+
+	for i := range events {
+		buf.firstSeconds.dropRedeliveries(&events[i])
+	}
+	clear(buf.firstSeconds)
+
 	if buf.isNewestFirst() {
 		slices.Reverse(events)
 	}

@@ -1,6 +1,7 @@
 package gapcheck
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/inboxd/inboxd/providers"
@@ -30,7 +31,15 @@ type listedSecond struct {
 	events []listedEvent
 }
 
-func (s *listedSecond) add(e *providers.Event) {
+// add records the next entry of the list. Of an event with several attempts, the first one counts.
+func (s *listedSecond) add(e *providers.Event, newestFirst bool) {
+	if at := s.index(e.ID); at >= 0 {
+		if !newestFirst {
+			return
+		}
+		s.events = slices.Delete(s.events, at, at+1)
+	}
+
 	listed := listedEvent{id: e.ID, isSummary: e.Item == nil}
 	if e.Item != nil {
 		listed.orderingKey = e.Item.OrderingKey
@@ -40,9 +49,13 @@ func (s *listedSecond) add(e *providers.Event) {
 	}
 }
 
+func (s *listedSecond) index(id string) int {
+	return slices.IndexFunc(s.events, func(e listedEvent) bool { return e.id == id })
+}
+
 // followers returns the newer events of the second that may have the same ordering key, beginning with the next one.
 func (s *listedSecond) followers(id string, newestFirst bool) (ids []string) {
-	at := slices.IndexFunc(s.events, func(e listedEvent) bool { return e.id == id })
+	at := s.index(id)
 	if at < 0 {
 		return nil
 	}
@@ -52,9 +65,46 @@ func (s *listedSecond) followers(id string, newestFirst bool) (ids []string) {
 		step = -1
 	}
 	for i := at + step; i >= 0 && i < len(s.events) && len(ids) < maxFollowers; i += step {
-		if s.events[i].id != id && s.events[at].mayShareKey(s.events[i]) { // GitHub lists each attempt
+		if s.events[at].mayShareKey(s.events[i]) {
 			ids = append(ids, s.events[i].id)
 		}
 	}
 	return ids
+}
+
+// firstSeconds has the earliest second in which each follower was listed. GitHub lists a redelivery at its own time,
+// and only the older entries that come later show that it was no new event.
+type firstSeconds map[string]int64
+
+// watch adds the followers of an event.
+func (f firstSeconds) watch(e *providers.Event) {
+	for _, id := range e.Followers {
+		if _, watched := f[id]; !watched {
+			f[id] = e.Time.Unix()
+		}
+	}
+}
+
+// pass must be called for each entry of the list.
+func (f firstSeconds) pass(e *providers.Event) {
+	if second, watched := f[e.ID]; watched {
+		f[e.ID] = min(second, e.Time.Unix())
+	}
+}
+
+// keepOnly forgets all but the followers of events.
+func (f firstSeconds) keepOnly(events []providers.Event) {
+	kept := firstSeconds{}
+	for i := range events {
+		for _, id := range events[i].Followers {
+			kept[id] = f[id]
+		}
+	}
+	clear(f)
+	maps.Copy(f, kept)
+}
+
+// dropRedeliveries removes the followers of an event that are older than its second.
+func (f firstSeconds) dropRedeliveries(e *providers.Event) {
+	e.Followers = slices.DeleteFunc(e.Followers, func(id string) bool { return f[id] < e.Time.Unix() })
 }

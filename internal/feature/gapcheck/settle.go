@@ -3,6 +3,7 @@ package gapcheck
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/providers"
@@ -13,8 +14,9 @@ const (
 	batchFetches = 10 // events that need a request of their own; at the providers' pace, more would delay the progress
 )
 
-// unknown returns the events of a batch that the inbox lacks, except for dismissed ones.
-func (c *check) unknown(ctx context.Context, batch []providers.Event) ([]inbox.UnknownEvent, error) {
+// unknown returns the events of a batch that the inbox lacks, except for dismissed ones. Of an event with several
+// attempts, it returns the first. newestFirst is the order of the batch's entries that have the same time.
+func (c *check) unknown(ctx context.Context, batch []providers.Event, newestFirst bool) ([]inbox.UnknownEvent, error) {
 	if len(batch) == 0 {
 		return nil, nil
 	}
@@ -30,18 +32,27 @@ func (c *check) unknown(ctx context.Context, batch []providers.Event) ([]inbox.U
 	if err != nil || len(all) == 0 {
 		return nil, err
 	}
-	var unknown []inbox.UnknownEvent
-	seen := make(map[string]bool, len(all)) // some lists have an event once per attempt
+
+	first := make(map[string]int, len(all)) // the index in batch, by id
 	for _, u := range all {
-		if id := ids[u.Index]; !seen[id] && (!u.Dismissed || c.TakeDismissed) {
-			unknown = append(unknown, u)
-			seen[id] = true
+		if u.Dismissed && !c.TakeDismissed {
+			continue
+		}
+		e := &batch[u.Index]
+		other, seen := first[e.ID]
+		if !seen || e.Time.Before(batch[other].Time) || (newestFirst && e.Time.Equal(batch[other].Time)) {
+			first[e.ID] = u.Index
 		}
 	}
+	unknown := slices.DeleteFunc(all, func(u inbox.UnknownEvent) bool {
+		index, wanted := first[ids[u.Index]]
+		return !wanted || index != u.Index
+	})
+
 	if err := c.refused.update(ctx, c); err != nil {
 		return nil, err
 	}
-	for id := range seen {
+	for id := range first {
 		c.listsRefused = c.listsRefused || c.refused.requests[id] != 0
 	}
 	return unknown, nil
@@ -63,7 +74,7 @@ type outcome struct {
 
 // settle stores or records the events of a batch that the inbox lacks, in order.
 func (c *check) settle(ctx context.Context, s *slice, batch []providers.Event) error {
-	unknown, err := c.unknown(ctx, batch)
+	unknown, err := c.unknown(ctx, batch, false)
 	if err != nil {
 		return err
 	}

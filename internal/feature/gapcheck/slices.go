@@ -86,7 +86,7 @@ func (c *check) compareAll(ctx context.Context) error {
 // compare reads one slice. If its missing events don't fit in memory and it can't be halved, compare stores the oldest
 // and reads the rest again.
 func (c *check) compare(ctx context.Context, s *slice) error {
-	buffer := &eventBuffer{limit: c.cfg.BufferBytes, order: c.facts.Order}
+	buffer := newEventBuffer(c.cfg.BufferBytes, c.facts.Order)
 	for {
 		if err := c.read(ctx, s, buffer); err != nil {
 			return err
@@ -155,7 +155,7 @@ func unreadable(err error) (why string, ok bool) {
 
 // collect keeps the events of a batch that may have to be stored. again is true if the slice has been read before.
 func (c *check) collect(ctx context.Context, s *slice, buffer *eventBuffer, batch []providers.Event, again bool) error {
-	unknown, err := c.unknown(ctx, batch)
+	unknown, err := c.unknown(ctx, batch, buffer.isNewestFirst())
 	if err != nil {
 		return err
 	}

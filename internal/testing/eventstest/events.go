@@ -44,6 +44,35 @@ func (f *Fake) Add(n int, first time.Time, step time.Duration, messageType strin
 	})
 }
 
+// attempt is an item of GitHub's list.
+type attempt struct {
+	number       int // counted from the oldest item
+	event        int
+	at           time.Time
+	isRedelivery bool
+}
+
+// Redeliver adds a later attempt of an event to GitHub's list. It must not precede the events that have been added.
+func (f *Fake) Redeliver(event int, at time.Time) {
+	f.locked(func() { f.repeats = append(f.repeats, attempt{f.countAttempts(), event, at.UTC(), true}) })
+}
+
+func (f *Fake) countAttempts() int { return attempts*f.len() + len(f.repeats) }
+
+func (f *Fake) attempt(number int) attempt {
+	regular := number // without the attempts of Redeliver
+	for _, repeat := range f.repeats {
+		if repeat.number == number {
+			return repeat
+		}
+		if repeat.number < number {
+			regular--
+		}
+	}
+	event := regular / attempts
+	return attempt{number, event, f.time(event), regular%attempts > 0}
+}
+
 // Len returns the number of events.
 func (f *Fake) Len() (n int) {
 	f.locked(func() { n = f.len() })

@@ -35,7 +35,8 @@ type Fake struct {
 
 	mu        sync.Mutex // guards the fields below, and is held while a request is answered
 	runs      []run
-	pageSize  int // 0 leaves it to the request
+	repeats   []attempt // of Redeliver
+	pageSize  int       // 0 leaves it to the request
 	expired   bool
 	token     int // the number of the only OAuth token that is valid
 	failures  []failure

@@ -359,26 +359,26 @@ func github(c *call) {
 		c.fail(http.StatusNotFound, "Not Found")
 		return
 	}
-	summary := func(attempt int) string {
-		i := attempt / attempts
+	summary := func(number int) string {
+		a := c.attempt(number)
 		return fmt.Sprintf(`"id":%d,"guid":%q,"delivered_at":%q,"redelivery":%t,"status_code":503,"event":%q`,
-			firstDelivery+int64(attempt), c.ID(i), c.time(i).Format(time.RFC3339), attempt%attempts > 0,
-			c.runOf(i).sample.Header.Get("X-GitHub-Event"))
+			firstDelivery+int64(number), c.ID(a.event), a.at.Format(time.RFC3339), a.isRedelivery,
+			c.runOf(a.event).sample.Header.Get("X-GitHub-Event"))
 	}
 	if route[2] != "" {
 		c.expect("GET " + route[0])
 		id, _ := strconv.ParseInt(route[2], 10, 64) // an overflow is an unknown id
 		attempt := int(id - firstDelivery)
-		if attempt < 0 || attempt >= attempts*c.len() {
+		if attempt < 0 || attempt >= c.countAttempts() {
 			c.fail(http.StatusNotFound, "Not Found")
 			return
 		}
 		c.reply(`{%s,"request":{"headers":{"X-Hub-Signature-256":"sha256=00"},"payload":%s}}`,
-			summary(attempt), c.listedBody(attempt/attempts))
+			summary(attempt), c.listedBody(c.attempt(attempt).event))
 		return
 	}
 	c.expect("GET "+route[1], "per_page", "cursor")
-	s := span{0, attempts * c.len()}
+	s := span{0, c.countAttempts()}
 	if last, ok := c.lastOf(c.query.Get("cursor")); ok {
 		s.hi = min(s.hi, last)
 	}
