@@ -287,6 +287,15 @@ func TestListWithAnExpiredKey(t *testing.T) {
 	})
 }
 
+// Chargebee's smallest plan has 150 requests a minute, which the list shares with the app.
+func TestChargebeesListLeavesMostRequestsToTheApp(t *testing.T) {
+	t.Parallel()
+	provider, _ := builtIn(t).Provider("chargebee")
+	if perMinute := 60 * provider.Events.Rate; perMinute > 150/2 {
+		t.Errorf("the list takes %d of 150 requests a minute", perMinute)
+	}
+}
+
 func TestListKeepsItsPace(t *testing.T) {
 	t.Parallel()
 	withEachFake(t, func(t *testing.T, name string, f *eventstest.Fake, l *providers.EventList) {

@@ -152,6 +152,8 @@ events:
   config:
     site: {about: "the site's name, such as acme or acme-test for acme-test.chargebee.com", required: true}
   host: "https://{config:site}.chargebee.com"
+  # The smallest plan allows 150 requests a minute, which the app needs too.
+  rate: 1
   auth: {basic: "{secret}:"}
   list:
     get: /api/v2/events
