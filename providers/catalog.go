@@ -5,6 +5,7 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -124,11 +125,7 @@ func Load(folder string) (*Catalog, error) {
 // Check returns all mistakes in a sheet file. If the sheet has a sample, Check signs and verifies it and the ping with
 // each variant.
 func Check(file string) error {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return err
-	}
-	s, err := parseSheet(filepath.Base(file), text)
+	s, err := readSheetFile(file)
 	if err != nil {
 		return err
 	}
@@ -191,12 +188,30 @@ func load(fsys fs.FS, dir string) (*Catalog, error) {
 	return c, nil
 }
 
-func readSheet(fsys fs.FS, file string) (*sheet, error) {
-	text, err := fs.ReadFile(fsys, file)
+func readSheet(fsys fs.FS, name string) (*sheet, error) {
+	file, err := fsys.Open(name)
 	if err != nil {
 		return nil, fmt.Errorf("read sheet: %w", err)
 	}
-	return parseSheet(path.Base(file), text)
+	defer file.Close()
+	return readOpenSheet(path.Base(name), file)
+}
+
+func readSheetFile(name string) (*sheet, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return readOpenSheet(filepath.Base(name), file)
+}
+
+func readOpenSheet(name string, file io.Reader) (*sheet, error) {
+	text, err := io.ReadAll(io.LimitReader(file, maxSheetBytes+1))
+	if err != nil {
+		return nil, fmt.Errorf("read sheet: %w", err)
+	}
+	return parseSheet(name, text)
 }
 
 // parseSheet reads one sheet.

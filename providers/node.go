@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 
@@ -59,13 +60,27 @@ func (n node) errorf(format string, args ...any) error {
 	return fmt.Errorf("%s: %w", where, fmt.Errorf(format, args...))
 }
 
+// maxPath is longer than the path of any key that a sheet knows. Each value and each error has a copy of its path, so a
+// long name above a long list would otherwise need the product of their sizes.
+const maxPath = 200
+
+func shortPath(path string) string {
+	if len(path) <= maxPath {
+		return path
+	}
+	return strings.ToValidUTF8(path[:maxPath], "") + "…"
+}
+
 // child returns the path of a member.
 func (n node) child(name string) string {
 	if n.path == "" {
-		return name
+		return shortPath(name)
 	}
-	return n.path + "." + name
+	return shortPath(n.path + "." + name)
 }
+
+// element returns the path of a list's element.
+func (n node) element(i int) string { return shortPath(fmt.Sprintf("%s[%d]", n.path, i)) }
 
 // add appends a member. It refuses a repeated name, because one of the values would be silently ignored.
 func (n *node) add(name string, value node) error {
@@ -82,8 +97,17 @@ func (n *node) add(name string, value node) error {
 
 // parseYAML reads a sheet's text.
 func parseYAML(file string, text []byte) (node, error) {
+	if len(text) > maxSheetBytes {
+		return node{}, fmt.Errorf("%s: the sheet is larger than %d KiB", file, maxSheetBytes>>10)
+	}
+
 	// Text copied from web pages often has no-break spaces, which YAML doesn't treat as white space.
-	parsed, err := parser.ParseBytes(bytes.ReplaceAll(saved.Text(text), []byte("\u00a0"), []byte(" ")), 0)
+	tokens := lexer.Tokenize(strings.ReplaceAll(string(saved.Text(text)), "\u00a0", " "))
+	if err := checkShape(file, tokens); err != nil {
+		return node{}, err
+	}
+
+	parsed, err := parser.Parse(tokens, 0)
 	if err != nil {
 		return node{}, fmt.Errorf("%s: %w", file, err)
 	}
@@ -113,7 +137,7 @@ func fromYAML(file, path string, from ast.Node) (node, error) {
 	case *ast.SequenceNode:
 		n.kind = kindList
 		for i, element := range v.Values {
-			value, err := fromYAML(file, fmt.Sprintf("%s[%d]", path, i), element)
+			value, err := fromYAML(file, n.element(i), element)
 			if err != nil {
 				return node{}, err
 			}
@@ -186,7 +210,7 @@ func fromJSON(dec *json.Decoder, n node, depth int) (node, error) {
 			n.kind = kindObject
 		}
 		for dec.More() {
-			value := node{path: fmt.Sprintf("%s[%d]", n.path, len(n.list))}
+			value := node{path: n.element(len(n.list))}
 			name := ""
 			if n.kind == kindObject {
 				key, err := dec.Token()

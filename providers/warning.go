@@ -3,8 +3,6 @@ package providers
 import (
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -105,11 +103,7 @@ func (s *spec) allWarnings() []string {
 // on which ids, types or keys depend, and declarations that no variant needs. It returns an error if the sheet can't
 // be parsed. Check finds further errors.
 func CheckWarnings(file string) ([]string, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	s, err := parseSheet(filepath.Base(file), text)
+	s, err := readSheetFile(file)
 	if err != nil {
 		return nil, err
 	}

@@ -146,6 +146,20 @@ func TestReadLimitsWhatAliasesExpandTo(t *testing.T) {
 	}
 }
 
+func TestReadRefusesDeepNesting(t *testing.T) {
+	for _, value := range []string{
+		strings.Repeat("[", 200_000),
+		strings.Repeat("{a: ", 50_000),
+		"\n" + strings.Repeat("- ", 100_000) + "b",
+		strings.Repeat("[", 9000) + strings.Repeat("]", 9000),
+	} {
+		_, err := configfile.Read("-", strings.NewReader("a: "+value))
+		if err == nil || (!strings.Contains(err.Error(), "max depth") && !strings.Contains(err.Error(), "too deeply")) {
+			t.Errorf("Read(%.10q…) = %.200v, want an error about the depth", value, err)
+		}
+	}
+}
+
 func TestReadFolder(t *testing.T) {
 	folder := t.TempDir()
 	if _, err := configfile.Read(folder, nil); err == nil {
