@@ -44,8 +44,8 @@ services:
       INBOXD_SECRET_KEYS: ${INBOXD_SECRET_KEYS:-}
       INBOXD_SECRET_KEYS_FILE: ${INBOXD_SECRET_KEYS_FILE-/var/lib/inboxd/secret-keys}
       INBOXD_DATABASE_URL: postgres://inboxd:${POSTGRES_PASSWORD:-inboxd}@postgres/inboxd?sslmode=disable
-      # With file:///var/lib/inboxd/spool, webhooks wait on the volume while PostgreSQL is down; see docs/spool.md.
-      INBOXD_SPOOL: ${INBOXD_SPOOL:-}
+      # Webhooks wait on the volume while PostgreSQL is down; see docs/spool.md. An empty value turns that off.
+      INBOXD_SPOOL: ${INBOXD_SPOOL-file:///var/lib/inboxd/spool}
       INBOXD_PUBLIC_URL: ${INBOXD_PUBLIC_URL:-}
       INBOXD_HEARTBEAT_URL: ${INBOXD_HEARTBEAT_URL:-}
       INBOXD_TRUSTED_PROXIES: ${INBOXD_TRUSTED_PROXIES:-} # a proxy on this machine has an address of Docker's network
