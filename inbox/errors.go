@@ -7,8 +7,8 @@ import (
 
 // The errors that a caller can act on. Compare with errors.Is.
 var (
-	// ErrRefused means that the database rejects a row because of its content (SQLSTATE class 22 or 23, or an index size
-	// limit). Retrying can't help. The other rows of the batch are not affected.
+	// ErrRefused means that the database rejects a row because of its content (a value is invalid or too large).
+	// Retrying can't help. The other rows of the batch are not affected.
 	ErrRefused = errors.New("the row was refused")
 
 	// ErrStaleSnapshot means that sources or handlers have changed since the routes were computed. Nothing was written.

@@ -1,6 +1,7 @@
 package postgres_test
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"strings"
@@ -35,6 +36,10 @@ func TestInsertBatches(t *testing.T) {
 		"an empty id":              func(m *inbox.Message) { m.MessageID = "" },
 		"a type that is too long":  func(m *inbox.Message) { m.MessageType = strings.Repeat("x", 513) },
 		"an ordering key with NUL": func(m *inbox.Message) { m.OrderingKey = "\x00" },
+		"an id beyond a B-tree":    func(m *inbox.Message) { m.MessageID = randomText(5000) },
+		"an id beyond any index":   func(m *inbox.Message) { m.MessageID = randomText(20_000) },
+		"a huge ordering key":      func(m *inbox.Message) { m.OrderingKey = randomText(20_000) },
+		"a huge business key":      func(m *inbox.Message) { m.BizKey = randomText(5000) },
 	} {
 		bad := f.NewMessage("spoilt")
 		spoil(&bad)
@@ -109,4 +114,13 @@ WHERE c.relkind = 'p' LOOP EXECUTE 'DROP TABLE ' || p; END LOOP; END $$`)
 		t.Errorf("MakePartitions again = %d, %v, want none", made, err)
 	}
 	f.CheckClean(t)
+}
+
+// randomText returns at least n bytes that PostgreSQL can't compress.
+func randomText(n int) string {
+	var text strings.Builder
+	for text.Len() < n {
+		text.WriteString(rand.Text())
+	}
+	return text.String()
 }

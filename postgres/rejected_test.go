@@ -5,8 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
+	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 // TestRejectedStatement: an error of a running server isn't called unavailability, and doesn't blame the message.
@@ -36,5 +40,53 @@ AS $$ BEGIN RAISE 's3cret' USING ERRCODE = '`+test.code+`'`+test.more+`; END $$`
 				t.Errorf("Insert = %v, want %q", err, test.want)
 			}
 		})
+	}
+}
+
+// TestOnlyARowIsRefusedForGood: these states of the database fail every message, with codes that can also blame a row.
+func TestOnlyARowIsRefusedForGood(t *testing.T) {
+	t.Parallel()
+	trigger := func(statement string) string {
+		return `
+CREATE TABLE log (name varchar(1) CHECK (name <> 'x'));
+CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN ` + statement + `; RETURN NULL; END $$;
+CREATE TRIGGER log AFTER INSERT ON inbox_key EXECUTE FUNCTION log()`
+	}
+	for name, change := range map[string]string{
+		"a new column without a default": `TRUNCATE inbox_key; ALTER TABLE inbox_key ADD COLUMN region text NOT NULL`,
+		"a new unique index":             `CREATE UNIQUE INDEX one_delivery ON delivery (source_id)`,
+		"a new foreign key": `
+CREATE TABLE known (id bigint PRIMARY KEY);
+ALTER TABLE inbox_key ADD FOREIGN KEY (source_id) REFERENCES known NOT VALID`,
+		"a trigger with a long value":  trigger(`INSERT INTO log (name) VALUES (TG_TABLE_NAME)`),
+		"a trigger that fails a check": trigger(`INSERT INTO log (name) VALUES ('x')`),
+		"a trigger that divides by 0":  trigger(`PERFORM 1 / count(*) FROM log`),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := storetest.New(t)
+			f.MustInsert(t, f.NewMessage("m1"))
+			f.Exec(t, change)
+
+			_, err := f.Insert(t.Context(), f.Version, []inbox.Message{f.NewMessage("m2")})
+			if !errors.Is(err, inbox.ErrUnavailable) || errors.Is(err, inbox.ErrRefused) {
+				t.Errorf("Insert = %v, want an error after which the sender retries", err)
+			}
+		})
+	}
+}
+
+// TestWrongSettingBlamesNoRow: PostgreSQL refuses the connection with a code for an invalid value.
+func TestWrongSettingBlamesNoRow(t *testing.T) {
+	t.Parallel()
+	config, err := pgx.ParseConfig(pgtest.New(t).URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	config.RuntimeParams["TimeZone"] = "Nowhere/Land"
+
+	_, err = pgx.ConnectConfig(t.Context(), config)
+	if err := pg.MapError(err); !errors.Is(err, inbox.ErrUnavailable) {
+		t.Errorf("MapError = %v, want an error after which the sender retries", err)
 	}
 }

@@ -3,6 +3,7 @@ package pg
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -34,35 +35,62 @@ func Diagnose(err error) Fault {
 	if !ok {
 		return FaultUnavailable
 	}
-	switch pgErr.Code {
-	case "23514":
-		if pgErr.ConstraintName == "" {
-			return FaultNoPartition // PostgreSQL has no specific code for a missing partition
-		}
-		return FaultRefused
-	case "23505":
-		if pgErr.ConstraintName == "source_name" || pgErr.ConstraintName == "handler_name" ||
-			pgErr.ConstraintName == "token_name_key" {
-			return FaultNameTaken
-		}
-		if strings.HasSuffix(pgErr.ConstraintName, "_pkey") {
-			return FaultUnavailable // a sequence is behind, which is not the row's fault
-		}
-		return FaultRefused
-	case "2200H":
-		return FaultUnavailable // a sequence is exhausted
-	case "42P05", "26000":
+	switch {
+	case pgErr.Code == "23514" && pgErr.ConstraintName == "":
+		return FaultNoPartition // PostgreSQL has no specific code for a missing partition
+	case pgErr.Code == "23505" && slices.Contains(uniqueNames, pgErr.ConstraintName):
+		return FaultNameTaken
+	case pgErr.Code == "42P05", pgErr.Code == "26000":
 		return FaultPooler
-	case "40001", "40P01", "55P03", "57014":
+	case slices.Contains([]string{"40001", "40P01", "55P03", "57014"}, pgErr.Code):
 		return FaultTransient
-	case "54000":
-		return FaultRefused // an index row that is too large
-	}
-	switch pgErr.Code[:2] {
-	case "22", "23":
+	case blamesRow(pgErr):
 		return FaultRefused
 	}
 	return FaultUnavailable
+}
+
+// uniqueNames are the constraints on names that operators choose.
+var uniqueNames = []string{"source_name", "handler_name", "token_name_key"}
+
+// rowStates are the SQLSTATEs that only a value of the row can cause. Others of the classes 22 and 23 can fail every
+// row: a sequence that is exhausted or behind, an invalid setting, or a column or key that somebody has added.
+var rowStates = []string{
+	"22001", // text that is too long
+	"22003", // a number that is out of range
+	"22007", // an invalid time
+	"22008", // a time that is out of range
+	"22009", // an invalid time zone
+	"22015", // an interval that is out of range
+	"2201B", // an invalid regular expression
+	"22021", // NUL, or bytes that aren't UTF-8
+	"22025", // an invalid escape
+	"22P02", // text that doesn't fit its type, such as invalid JSON
+	"22P05", // a character that the database's encoding or jsonb lacks
+	"23514", // a CHECK
+}
+
+// sizeRoutines are the functions of PostgreSQL that report a value as too large, with SQLSTATE 54000. The server
+// uses that code also when it refuses all writes before a wraparound, or when a table is full.
+var sizeRoutines = []string{
+	"index_form_tuple", "index_form_tuple_context", "_bt_check_third_page", // an index row
+	"RelationGetBufferForTuple", // a table row
+	"enlargeStringInfo",         // a text of over 1 GB
+}
+
+// blamesRow reports whether the row itself has caused an error, so that other rows can succeed and a retry can't.
+func blamesRow(e *pgconn.PgError) bool {
+	switch {
+	case e.ConstraintName == "message_erased":
+		return true // raised by a trigger of inboxd
+	case e.SeverityUnlocalized == "FATAL":
+		return false // the session has failed
+	case strings.Contains(e.Where, "PL/pgSQL"):
+		return false // a function has failed on its own rows; translations keep the language's name
+	case e.Code == "54000":
+		return slices.Contains(sizeRoutines, e.Routine)
+	}
+	return slices.Contains(rowStates, e.Code)
 }
 
 // MapError converts a pgx error to an error of package inbox. It keeps the SQLSTATE and the constraint name. It drops

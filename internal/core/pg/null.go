@@ -37,11 +37,11 @@ func OrZero[T any](p *T) T {
 }
 
 // OrEmpty keeps nil from becoming NULL.
-func OrEmpty(b []byte) []byte {
-	if b == nil {
-		return []byte{}
+func OrEmpty[E any](s []E) []E {
+	if s == nil {
+		return []E{}
 	}
-	return b
+	return s
 }
 
 // OrInfinity converts t to a timestamp. A zero t becomes the given infinity, which leaves that end of a range open.

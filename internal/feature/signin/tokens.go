@@ -31,7 +31,7 @@ func (db *DB) CreateToken(ctx context.Context, by inbox.Actor, t *inbox.Operator
 	hash := sha256.Sum256([]byte(text))
 	args := pgx.StrictNamedArgs{
 		"name": t.Name, "hash": hash[:], "role": string(t.Role), "expires_at": pg.OrNullTime(t.ExpiresAt),
-		"sources": t.Scope.Sources, "handlers": t.Scope.Handlers,
+		"sources": pg.OrEmpty(t.Scope.Sources), "handlers": pg.OrEmpty(t.Scope.Handlers),
 	}
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		if err := tx.QueryRow(ctx, insertToken, args).Scan(&t.ID, &t.CreatedAt); err != nil {

@@ -81,8 +81,13 @@ var unavailableStates = strings.Fields(`08 25006 25P03 25P04 26000 28 3D000 3F00
 // rejectsStatement reports whether the error is about a statement. An error that ends the session never is.
 func rejectsStatement(e *pgconn.PgError) bool {
 	severity := cmp.Or(e.SeverityUnlocalized, e.Severity)
-	return severity != "FATAL" && severity != "PANIC" &&
+	return severity != "FATAL" && severity != "PANIC" && !stopsForWraparound(e) &&
 		!slices.ContainsFunc(unavailableStates, func(state string) bool { return strings.HasPrefix(e.Code, state) })
+}
+
+// stopsForWraparound reports whether the server has run out of transaction ids or multixact ids.
+func stopsForWraparound(e *pgconn.PgError) bool {
+	return e.Code == "54000" && (e.Routine == "GetNewTransactionId" || e.Routine == "GetNewMultiXactId")
 }
 
 // postgres explains a server error. It distinguishes errors with the same code by the routine that reports them,
@@ -97,6 +102,9 @@ func (a Advice) postgres(e *pgconn.PgError, connecting bool) string {
 	}
 	code := sqlState(e)
 	switch {
+	case stopsForWraparound(e):
+		return "the server refuses all writes to prevent a wraparound of transaction ids: run VACUUM in the database " +
+			"that its log names, and end any old transaction or replication slot that holds the vacuum back"
 	case code == "42501" && e.Routine == "check_enable_rls":
 		return "row-level security hides rows of a table from the role: give the role BYPASSRLS, or disable " +
 			"row-level security on the table"
