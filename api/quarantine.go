@@ -109,6 +109,14 @@ func (s *server) GetQuarantined(
 	if err != nil {
 		return nil, orNotFound(err, refusedRequest, request.ID)
 	}
+
+	// The source may have got a secret since the request was stored, such as the one that the provider really sends.
+	source, err := s.cfg.Store.SourceByID(ctx, q.SourceID)
+	if err != nil {
+		return nil, err
+	}
+	q.Headers = q.Headers.MaskedFor(source)
+
 	return GetQuarantined200JSONResponse{
 		Request: showQuarantined(q), Query: q.Query, Headers: showHeaders(q.Headers, ""), Body: append([]byte{}, q.Body...),
 		Path:        some(q.Headers.Path()),

@@ -20,7 +20,6 @@ var (
 	_ doctor.VitalsStore          = (*postgres.DB)(nil)
 	_ doctor.ExposureStore        = (*postgres.DB)(nil)
 	_ doctor.ExposureStore        = instanceView{}
-	_ ingest.DifferentStore       = (*postgres.DB)(nil)
 	_ ingest.ChangeHolder         = (*postgres.Snapshots)(nil)
 	_ processor.Refresher         = (*postgres.Snapshots)(nil)
 	_ processor.TrialRequestStore = (*postgres.DB)(nil)

@@ -189,7 +189,7 @@ type Settings struct {
 	DrainDelay time.Duration `group:"Shutdown" default:"3s" help:"How long the server keeps accepting requests after SIGTERM. /readyz already fails during this time, so that load balancers can react."`
 	Drain      time.Duration `group:"Shutdown" default:"20s" help:"How long to wait for delivery attempts in flight after SIGTERM."`
 
-	QuarantineCount int           `group:"Refused requests" default:"1000" help:"Maximum number of refused requests kept per source for inspection; 0 keeps none."`
+	QuarantineCount int           `group:"Refused requests" default:"1000" help:"Maximum number of refused requests kept per source for inspection; 0 keeps none. These limits don't apply to acknowledged requests with a different body."`
 	QuarantineBytes int64         `group:"Refused requests" default:"16777216" placeholder:"BYTES" help:"Maximum total size of the refused requests kept per source."`
 	QuarantineAge   time.Duration `group:"Refused requests" default:"168h" help:"How long refused requests are kept for inspection."`
 	RefusedRatio    float64       `group:"Refused requests" default:"0.2" help:"Fraction of a source's requests that must be refused to set the metric inboxd_source_refusing; 1 means all requests. If the refused requests are authentic, the source is also failing."`

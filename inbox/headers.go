@@ -125,6 +125,18 @@ func (h Headers) Masked(signature string) Headers {
 	return masked
 }
 
+// MaskedFor returns the headers with "***" in place of each value that contains one of the source's secrets.
+func (h Headers) MaskedFor(source *Source) Headers {
+	masked := h.shownNotes()
+	for name, value := range h.All() {
+		if source.HasSecretIn(value) {
+			value = "***"
+		}
+		masked = masked.Append(name, value)
+	}
+	return masked
+}
+
 // Shown is like Masked, but omits the secret headers instead of masking their values.
 func (h Headers) Shown(signature string) Headers {
 	shown := h.shownNotes()

@@ -41,7 +41,7 @@ type Quarantined struct {
 }
 
 // QuarantineLimits limits the size of the quarantine. When a limit is exceeded, the oldest requests of the most
-// frequent reasons are deleted.
+// frequent reasons are deleted. The limits don't apply to held requests, or to those with the reason DifferentBody.
 type QuarantineLimits struct {
 	Count int           // requests per source; 0 disables the quarantine
 	Bytes int64         // the total size of their bodies and headers
@@ -56,6 +56,9 @@ type QuarantineFilter struct {
 	Held       bool      // only requests with Quarantined.Held set
 	From, To   time.Time // the time of receipt: From is inclusive, To is exclusive
 	Within     *Reach
+
+	// Refused omits the requests with the reason DifferentBody, whose number has no limit.
+	Refused bool
 }
 
 // Verification is the result of verifying a quarantined request again.

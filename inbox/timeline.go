@@ -224,7 +224,7 @@ func (t *Timeline) AddDifferent(all DifferentBodies, kept []Quarantined) {
 		if all.Stored != 0 {
 			detail += fmt.Sprintf("; it was stored as message %d", all.Stored)
 		} else {
-			detail += "; it is not stored: the quarantine was full, or the request was deleted from it"
+			detail += "; it is no longer in the quarantine"
 		}
 		t.add(Event{At: all.LatestAt, Kind: EventDifferent, Detail: detail})
 	}

@@ -132,8 +132,9 @@ func TestBatchWaitsForRoom(t *testing.T) {
 
 // batchQuarantine has one request, and counts the messages that are accepted from it.
 type batchQuarantine struct {
-	request  inbox.Quarantined
-	accepted int
+	QuarantineStore // its other methods are not called
+	request         inbox.Quarantined
+	accepted        int
 }
 
 func (q *batchQuarantine) ListQuarantineFrom(

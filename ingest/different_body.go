@@ -11,17 +11,6 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
 )
 
-// DifferentStore is an optional extension of QuarantineStore. It stores requests that have a known message id but a
-// different body. Such requests are answered with 2xx. If the QuarantineStore doesn't implement DifferentStore, they
-// are not stored, and Server.Take fails for such a message from a queue.
-type DifferentStore interface {
-	// QuarantineDifferent stores a request in the quarantine. Repeats of the same request are stored only once.
-	QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error
-	// CountDifferentBodies records on each message how many different bodies arrived with its id and were not
-	// quarantined.
-	CountDifferentBodies(ctx context.Context, list []inbox.DifferentBodies) error
-}
-
 // errNotCompared means that a message's id is known, but its body couldn't be compared with the stored body.
 var errNotCompared = fmt.Errorf("%w: can't compare a duplicate with the stored message", inbox.ErrUnavailable)
 
@@ -34,7 +23,7 @@ type describeFunc func(i int) (kept inbox.Quarantined, end int, err error)
 // keepDifferentBodies makes sure that no data is lost when a committed submission has messages with a known id but a
 // different body. If the provider's sheet says that such a message is a new one, it is stored under a new id. Otherwise
 // its request, outbox event or queue message is quarantined. The caller may acknowledge the submission only after this
-// has succeeded. timeout limits the wait for the additional commit, and ctx's cancellation is ignored.
+// has succeeded. timeout limits the wait for the additional commits, and ctx's cancellation is ignored.
 func (s *Server) keepDifferentBodies(
 	ctx context.Context, submitted *submission, traffic *counter, timeout <-chan time.Time, describe describeFunc,
 ) error {
@@ -51,8 +40,6 @@ func (s *Server) keepDifferentBodies(
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.CommitTimeout)
-	defer cancel()
 	for i := 0; i < len(submitted.stored); {
 		if !submitted.stored[i].DifferentBody {
 			i++
@@ -70,7 +57,7 @@ func (s *Server) keepDifferentBodies(
 			}
 		}
 
-		if err := s.quarantineDifferent(ctx, submitted, &kept); err != nil {
+		if err := s.quarantineDifferent(ctx, &kept, timeout); err != nil {
 			return err
 		}
 	}
@@ -134,69 +121,39 @@ func (s *Server) storeApart(submitted *submission, onlyTypes bool, traffic *coun
 	return nil
 }
 
-// quarantineDifferent synchronously stores a record with a different body. A request or an outbox event beyond the
-// quarantine's limits is only counted. A queue message (kept.Held) is exempt from the limits and must be stored.
-// Spooled requests aren't sampled, because those of hours are taken in within minutes.
-func (s *Server) quarantineDifferent(ctx context.Context, submitted *submission, kept *inbox.Quarantined) error {
-	q, source := s.quarantine, submitted.source
-	store, ok := q.store.(DifferentStore)
-	switch {
-	case !ok && kept.Held:
+// quarantineDifferent commits a record with a different body. It is authentic and will be acknowledged, so the
+// quarantine's limits don't apply.
+func (s *Server) quarantineDifferent(ctx context.Context, kept *inbox.Quarantined, timeout <-chan time.Time) error {
+	if s.quarantine.store == nil {
 		return errNoQuarantine
-	case !ok:
-		return nil
-	case kept.Held:
-		// Each message gets its own timeout. With a shared one, a large batch could time out on every retry.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.CommitTimeout)
-		defer cancel()
-		return store.QuarantineDifferent(ctx, *kept)
 	}
 
-	size := int64(len(kept.Body) + len(kept.Headers) + len(kept.Head))
-	unsampled := submitted.spooled && q.limits.Count > 0 && size <= q.limits.Bytes
-	if !unsampled && !q.allowDifferent(source, size) {
-		for _, d := range inbox.CountDifferences(source.ID, kept.Differences) {
-			q.different.add(d)
-		}
-		return nil
+	// Each record needs a connection for its commit. A flood of them must leave connections for the flushers.
+	select {
+	case s.differentSlots <- struct{}{}:
+		defer func() { <-s.differentSlots }()
+	case <-timeout:
+		return errCommitTimeout
 	}
 
-	err := store.QuarantineDifferent(ctx, *kept)
+	// Each record gets its own timeout. With a shared one, a large batch could time out on every retry.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.CommitTimeout)
+	defer cancel()
+	err := s.quarantine.store.QuarantineDifferent(ctx, *kept)
 	if errors.Is(err, inbox.ErrRefused) {
 		return errDifferentRefused // not ErrRefused: a 422 would blame the message, which is valid
 	}
-	if err == nil {
-		q.different.touch(source.ID)
-	}
 	return err
-}
-
-// allowDifferent reports whether a request with a different body is within the quarantine's limits. If it isn't, it is
-// counted in the metrics.
-func (q *quarantine) allowDifferent(source *inbox.Source, size int64) bool {
-	if q.limits.Count == 0 {
-		return false
-	}
-
-	q.mu.Lock()
-	why := q.exceededLimit(sampleKey{source.ID, inbox.DifferentBody}, size)
-	q.mu.Unlock()
-
-	if why != "" {
-		q.metrics.leftOut.WithLabelValues(source.Name, why).Inc()
-	}
-	return why == ""
 }
 
 // maxPendingCounts limits the number of messages with buffered counts, such as while the database is unreachable.
 const maxPendingCounts = 10_000
 
-// differentCounts buffers the counts for DifferentStore.CountDifferentBodies, so that a flood of requests doesn't
+// differentCounts buffers the counts for QuarantineStore.CountDifferentBodies, so that a flood of requests doesn't
 // cause a write for each request.
 type differentCounts struct {
-	mu      sync.Mutex
-	counts  map[messageKey]inbox.DifferentBodies
-	touched map[int64]bool // sources with new requests in the quarantine, which may need trimming
+	mu     sync.Mutex
+	counts map[messageKey]inbox.DifferentBodies
 }
 
 type messageKey struct {
@@ -222,28 +179,14 @@ func (d *differentCounts) add(n inbox.DifferentBodies) {
 	d.counts[key] = n
 }
 
-func (d *differentCounts) touch(source int64) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.touched == nil {
-		d.touched = make(map[int64]bool)
-	}
-	d.touched[source] = true
-}
-
-// flush writes the buffered counts. It adds the sources with new requests in the quarantine to touched.
-func (d *differentCounts) flush(ctx context.Context, to QuarantineStore, touched map[int64]bool) {
+// flush writes the buffered counts.
+func (d *differentCounts) flush(ctx context.Context, store QuarantineStore) {
 	d.mu.Lock()
 	counts := d.counts
 	d.counts = nil
-	for source := range d.touched {
-		touched[source] = true
-	}
-	d.touched = nil
 	d.mu.Unlock()
 
-	store, ok := to.(DifferentStore)
-	if len(counts) == 0 || !ok {
+	if len(counts) == 0 {
 		return
 	}
 

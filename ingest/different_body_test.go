@@ -108,7 +108,7 @@ func (changedStore) Insert(_ context.Context, _ int64, batch []inbox.Message) ([
 }
 
 // Of a batch, each event or queue message with a different body is quarantined separately. The quarantine's limits
-// apply to events, but not to queue messages.
+// apply to neither.
 func TestDifferentBodiesInABatch(t *testing.T) {
 	catalog, err := providers.Embedded()
 	if err != nil {
@@ -141,7 +141,7 @@ func TestDifferentBodiesInABatch(t *testing.T) {
 		want   []string
 	}{
 		{"events", accept, inbox.QuarantineLimits{Count: 10, Bytes: 1 << 20}, changed},
-		{"events beyond the limits", accept, inbox.QuarantineLimits{}, nil},
+		{"events beyond the limits", accept, inbox.QuarantineLimits{}, changed},
 		{"queue messages beyond the limits", take, inbox.QuarantineLimits{}, changed},
 	} {
 		t.Run(test.name, func(t *testing.T) {

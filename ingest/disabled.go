@@ -143,7 +143,7 @@ func (s *Server) quarantineSpooled(ctx context.Context, r *spool.Request, in *in
 
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.CommitTimeout)
 	defer cancel()
-	defer s.quarantine.different.touch(in.source.ID)
+	defer s.quarantine.noteWritten(in.source.ID)
 
 	kept := s.describeSpooled(r, in, inbox.SourceDisabled)
 	kept.Position = r.Disabled

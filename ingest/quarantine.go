@@ -19,11 +19,15 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// QuarantineStore stores refused requests.
+// QuarantineStore stores refused requests, and requests that have a known message id but a different body.
 type QuarantineStore interface {
 	// Quarantine stores requests. It may be retried after any error except inbox.ErrRefused.
 	Quarantine(ctx context.Context, batch []inbox.Quarantined) error
-	// TrimQuarantine enforces the count and size limits for the given sources, and the age limit for all sources.
+	// QuarantineDifferent stores a request with a different body. Repeats of the same request are stored only once.
+	QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error
+	// CountDifferentBodies records on each message how many different bodies with its id became separate messages.
+	CountDifferentBodies(ctx context.Context, list []inbox.DifferentBodies) error
+	// TrimQuarantine enforces the count and size limits for the given sources, and removes all expired requests.
 	TrimQuarantine(ctx context.Context, sources []int64, limits inbox.QuarantineLimits) error
 }
 
@@ -49,8 +53,9 @@ type quarantine struct {
 	clock   func() time.Time // Config.Clock, which also sets the requests' arrival times
 	wake    chan struct{}    // starts the next write early
 
-	mu       sync.Mutex // guards samplers, waiting, waiters and the two sizes
+	mu       sync.Mutex // guards samplers, written, waiting, waiters and the two sizes
 	samplers map[sampleKey]*rate.Limiter
+	written  []int64 // sources with requests that have bypassed the buffer, and may need trimming
 	waiting  []inbox.Quarantined
 	waiters  []chan<- bool // each learns whether the next write has succeeded
 	weight   int64         // estimated size of waiting
@@ -73,6 +78,28 @@ func (q *quarantine) add(in *ingress, request *providers.Request, client netip.A
 	}
 	q.put(in, request, client, reason)
 	return true
+}
+
+// addAndWait is like add, but reports whether the request was written within limit.
+func (q *quarantine) addAndWait(
+	in *ingress, request *providers.Request, client netip.Addr, reason string, limit time.Duration,
+) bool {
+	body := int64(len(request.Body))
+	if !q.reserve(in, reason, body, request.Header) {
+		return false
+	}
+
+	q.unreserve(body, request.Header) // writeNow makes its own reservation
+	return q.writeNow(in, describe(in, request, client, reason), estimateSize(body, request.Header), limit)
+}
+
+// noteWritten makes the next trim check a source whose request has bypassed the buffer.
+func (q *quarantine) noteWritten(source int64) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !slices.Contains(q.written, source) {
+		q.written = append(q.written, source)
+	}
 }
 
 // reserve reports whether a request with the given body size will be stored. If so, it reserves buffer space, and the
@@ -120,11 +147,11 @@ func describe(in *ingress, request *providers.Request, client netip.Addr, reason
 	kept := inbox.Quarantined{
 		SourceID: in.source.ID, ReceivedAt: request.Now, RefusedFor: reason, Method: request.Method,
 		Query: maskQuery(request.RawQuery), Body: request.Body,
-		Headers: allHeaders(withoutQueryCredentials(request, in.source.Secrets)).Masked(in.signature),
-		Head:    formatHead(request),
+		Head: formatHead(request),
 	}
 
-	kept.Headers = append(inbox.NewHeaders(inbox.Notes{Path: request.KeptPath}, nil, nil), kept.Headers...)
+	shown := allHeaders(withoutQueryCredentials(request, in.source.Secrets)).Masked(in.signature).MaskedFor(in.source)
+	kept.Headers = append(inbox.NewHeaders(inbox.Notes{Path: request.KeptPath}, nil, nil), shown...)
 	if in.verifier != nil { // a spooled request may outlast its sheet
 		kept.Items = in.verifier.Count(request.Body)
 	}
@@ -199,7 +226,7 @@ func (q *quarantine) run(ctx context.Context) {
 		if !q.flush(context.WithoutCancel(ctx), touched) {
 			wake = nil // don't send the whole buffer again for each request
 		}
-		q.different.flush(context.WithoutCancel(ctx), q.store, touched)
+		q.different.flush(context.WithoutCancel(ctx), q.store)
 
 		since := time.Since(trimmed)
 		trimIsDue := since >= expireInterval || (len(touched) > 0 && since >= trimInterval)
@@ -218,6 +245,10 @@ func (q *quarantine) flush(ctx context.Context, touched map[int64]bool) bool {
 	q.waiting = nil
 	q.weight = 0
 	q.waiters = nil
+	for _, source := range q.written {
+		touched[source] = true
+	}
+	q.written = nil
 	q.mu.Unlock()
 
 	if len(batch) == 0 {

@@ -40,6 +40,14 @@ func (f *fakeQuarantine) Quarantine(_ context.Context, batch []inbox.Quarantined
 	return f.fail
 }
 
+func (f *fakeQuarantine) QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error {
+	return f.Quarantine(ctx, []inbox.Quarantined{q})
+}
+
+func (f *fakeQuarantine) CountDifferentBodies(context.Context, []inbox.DifferentBodies) error {
+	return nil
+}
+
 func (f *fakeQuarantine) TrimQuarantine(_ context.Context, sources []int64, _ inbox.QuarantineLimits) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -19,7 +19,7 @@ import (
 // errMisconfigured means that an operator must fix the source's settings.
 var errMisconfigured = fmt.Errorf("%w: the source can't be used; see the log for the cause", inbox.ErrUnavailable)
 
-// errNoQuarantine means that a queue message must be quarantined, but the Server has no store for that.
+// errNoQuarantine means that a message must be quarantined, but the Server has no store for that.
 var errNoQuarantine = fmt.Errorf("%w: there is no quarantine", inbox.ErrUnavailable)
 
 // queued is one message from a queue. It is wrapped as a request, so that it can be parsed like a webhook.
@@ -204,7 +204,9 @@ func (s *Server) describeQueued(in *ingress, q queued, reason string) inbox.Quar
 	// without secrets, as a fallback.
 	line, headers, _ := bytes.Cut(kept.Head, []byte("\r\n"))
 	kept.Head = slices.Concat(line, []byte("\r\n"), inbox.Headers(headers).WithOriginal(q.original))
-	unsealed := withoutCredentials(q.original, in.signature).Without(inbox.IsSecretHeader)
+	unsealed := withoutCredentials(q.original, in.signature).Without(func(name string) bool {
+		return inbox.IsSecretHeader(name) || slices.ContainsFunc(q.request.Header.Values(name), in.source.HasSecretIn)
+	})
 	kept.Headers = kept.Headers.WithOriginal(unsealed)
 
 	kept.Method = "" // a queue message has no HTTP method

@@ -45,7 +45,7 @@ type Config struct {
 	TrustedTraces []string     // the sources whose authentic requests may decide whether they are sampled
 
 	// Quarantine stores refused requests, within QuarantineLimits. If it is nil or the limits are zero, no refused
-	// requests are stored.
+	// requests are stored. It also stores different bodies, to which the limits don't apply.
 	Quarantine       QuarantineStore
 	QuarantineLimits inbox.QuarantineLimits
 	Traffic          TrafficStore      // if nil, request counts are not stored
@@ -83,6 +83,8 @@ type Server struct {
 	intake      intake
 	followed    sync.WaitGroup // commits that continue after their request was answered with 503
 
+	differentSlots chan struct{} // has a value for each different body that is being committed
+
 	sources atomic.Pointer[compiled]
 }
 
@@ -101,6 +103,8 @@ func New(cfg Config) *Server {
 		// Metrics count every refusal, but the log is sampled. Otherwise an outage would log thousands of lines a second.
 		log:    cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 20, Period: time.Second}),
 		intake: intake{limit: cfg.IntakeBytes, gauge: m.intake},
+
+		differentSlots: make(chan struct{}, cfg.Flushers),
 	}
 
 	s.sources.Store(&compiled{})
@@ -305,8 +309,9 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request, a *arrival
 
 func (s *Server) greet(w http.ResponseWriter, r *http.Request, a *arrival, greeting *providers.Greeting) {
 	name := a.in.source.Name
-	if greeting.Confirm != nil &&
-		!s.quarantine.add(a.in, a.request, clientAddress(r, s.cfg.TrustedProxies), needsConfirmation) {
+	client := clientAddress(r, s.cfg.TrustedProxies)
+	limit := cmp.Or(a.in.deadline, s.cfg.CommitTimeout)
+	if greeting.Confirm != nil && !s.quarantine.addAndWait(a.in, a.request, client, needsConfirmation, limit) {
 		// A 2xx would lose the confirmation URL, and the subscription could never be confirmed. So answer 503.
 		s.fail(w, r, a.in, "confirmation_not_kept", errNotKept)
 		return

@@ -142,21 +142,43 @@ func TestAnotherBodyIsKeptBeforeTheAnswer(t *testing.T) {
 	i.Quarantined(t, 1)
 }
 
-// Bodies beyond the quarantine's limits are counted, and the message's timeline shows them.
-func TestAnotherBodyBeyondTheLimits(t *testing.T) {
+// Each acknowledged body is kept, however many there are and whatever the quarantine's limits say.
+func TestOtherBodiesAreNotSampled(t *testing.T) {
 	t.Parallel()
-	w := rig.NewWorld(t)
-	i := w.Start(t, func(cfg *gateway.Config) { cfg.Settings.QuarantineBytes = 4096 })
-	rig.RegisterShop(t, i)
-	message := i.MustPost(t, "m1", `{"amount": 1}`)
-	i.MustPost(t, "m1", `{"amount": 2, "note": "`+strings.Repeat("x", 4096)+`"}`)
-	if n := i.Metric(t, `inboxd_quarantine_left_out_total{source="shop",why="too_large"}`); n != 1 {
-		t.Errorf("%v requests count as left out, want 1", n)
+	for name, limit := range map[string]func(*gateway.Config){
+		"the default limits": func(*gateway.Config) {},
+		"few bytes":          func(cfg *gateway.Config) { cfg.Settings.QuarantineBytes = 4096 },
+		"no quarantine":      func(cfg *gateway.Config) { cfg.Settings.QuarantineCount = 0 },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := rig.NewWorld(t)
+			i := w.Start(t, limit)
+			rig.RegisterShop(t, i)
+
+			const senders, each = 8, 50
+			padding := strings.Repeat("x", 40<<10)
+			var sending sync.WaitGroup
+			for sender := range senders {
+				id := fmt.Sprint("m", sender)
+				i.MustPost(t, id, "{}")
+				sending.Go(func() {
+					for n := range each {
+						body := fmt.Appendf(nil, `{"n": %d, "note": %q}`, n, padding)
+						status, _, err := rig.PostShop(t.Context(), http.DefaultClient, i.Public, id, body)
+						if err != nil || status != http.StatusOK {
+							t.Errorf("body %d of %s was answered %d, %v", n, id, status, err)
+						}
+					}
+				})
+			}
+			sending.Wait()
+
+			if n := w.Count(t, `SELECT count(*) FROM quarantine`); n != senders*each {
+				t.Errorf("%d bodies are kept, want %d", n, senders*each)
+			}
+		})
 	}
-	rig.Eventually(t, "the timeline tells of the other body", func() bool {
-		return rig.Tells(client.Timeline(rig.TimelineOf(t, i, message)), "different", "not stored")
-	})
-	i.Quarantined(t, 0)
 }
 
 // A request was refused because its source had the wrong secret. The provider's retry had a different body and became

@@ -387,6 +387,9 @@ func TestSubscriptionWaitsForAnOperator(t *testing.T) {
 			t.Fatalf("forged: %t, answered %d", forge, status)
 		}
 	}
+	if n := w.Count(t, `SELECT count(*) FROM quarantine WHERE refused_for = 'needs_confirmation'`); n != 1 {
+		t.Errorf("%d confirmations were stored before the answer, want 1", n)
+	}
 	for _, q := range i.Quarantined(t, 2) {
 		if q.RefusedFor != "needs_confirmation" {
 			continue
@@ -448,5 +451,34 @@ SELECT count(*) FROM (SELECT message_id, row_number() OVER (ORDER BY id) AS n FR
 WHERE message_id = 'e' || n - 1`)
 	if inOrder != items {
 		t.Errorf("%d of %d messages have their place", inOrder, items)
+	}
+}
+
+// TestQuarantineShowsNoSecret: an account sends Flutterwave's v3, whose header is the secret itself, to a source for v4.
+func TestQuarantineShowsNoSecret(t *testing.T) {
+	t.Parallel()
+	const secret, later = "the-secret-hash-of-today", "the-secret-hash-of-tomorrow"
+	w := rig.NewWorld(t)
+	i := w.Start(t)
+	i.Call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "pay", "provider": "flutterwave", "variant": "v4-by-payment", "secrets": []string{secret},
+	}, nil)
+	i.PostSigned(t, &providers.Request{
+		Method: http.MethodPost, Path: "/in/pay", Body: []byte("{}"),
+		Header: http.Header{"Verif-Hash": {secret}, "X-Note": {"hash=" + later}, "X-Shop": {"north"}},
+	})
+	id := i.Quarantined(t, 1)[0].ID
+
+	if w.Count(t, `SELECT count(*) FROM quarantine WHERE position($1::bytea IN headers) > 0`, []byte(secret)) != 0 {
+		t.Error("the secret is stored in plain text")
+	}
+	shown := i.Command(t, 0, "quarantine", "get", id, "--json")
+	if strings.Contains(shown, secret) || !strings.Contains(shown, later) || !strings.Contains(shown, "north") {
+		t.Errorf("only the secret should be masked:\n%s", shown)
+	}
+
+	i.Call(t, http.MethodPatch, "/sources/pay", map[string]any{"secrets": []string{later}}, nil)
+	if shown := i.Command(t, 0, "quarantine", "get", id, "--json"); strings.Contains(shown, later) {
+		t.Errorf("a header shows the secret that the source has got since:\n%s", shown)
 	}
 }

@@ -26,7 +26,7 @@ func (r *refusedIDs) update(ctx context.Context, c *check) error {
 	if r.requests == nil {
 		r.requests = make(map[string]int64)
 	}
-	ofSource := inbox.QuarantineFilter{SourceID: c.SourceID}
+	ofSource := inbox.QuarantineFilter{SourceID: c.SourceID, Refused: true}
 	for len(r.requests) < maxRefusedIDs {
 		page, err := c.cfg.Store.ListQuarantineFrom(ctx, ofSource, r.after, quarantinePage)
 		if err != nil {
@@ -34,7 +34,7 @@ func (r *refusedIDs) update(ctx context.Context, c *check) error {
 		}
 		for _, listed := range page {
 			r.after = listed.ID
-			if listed.RefusedFor != inbox.DifferentBody && listed.RefusedFor != inbox.SourceDisabled {
+			if listed.RefusedFor != inbox.SourceDisabled {
 				if err := r.add(ctx, c, listed.ID); err != nil {
 					return err
 				}

@@ -19,7 +19,8 @@ SELECT id FROM unnest(@sources::bigint[]) AS s (id) WHERE EXISTS (SELECT FROM qu
 
 	markPassing = `
 UPDATE quarantine SET passes = NOT passes
-WHERE id IN (SELECT id FROM quarantine WHERE source_id = @source AND passes <> (id = ANY (@passing::bigint[]))
+WHERE id IN (SELECT id FROM quarantine
+             WHERE source_id = @source AND ` + isRefused + ` AND passes <> (id = ANY (@passing::bigint[]))
              ORDER BY id FOR UPDATE)`
 
 	countPassing = `
@@ -88,8 +89,9 @@ func (r *Reviewer) review(ctx context.Context) error {
 
 func (r *Reviewer) reviewSource(ctx context.Context, source int64) error {
 	passing := []int64{}
+	refused := inbox.QuarantineFilter{SourceID: source, Refused: true}
 	for after, more := int64(0), true; more; {
-		page, err := r.Verify(ctx, pg.SystemActor, inbox.QuarantineFilter{SourceID: source}, after, reviewPage, true)
+		page, err := r.Verify(ctx, pg.SystemActor, refused, after, reviewPage, true)
 		if err != nil {
 			return err
 		}

@@ -18,6 +18,13 @@ import (
 // quarantinedHead, followed by the source's id, is the associated data for encrypting a quarantined request's head.
 const quarantinedHead = "quarantined request/"
 
+// These are the conditions of two partial indexes. Different bodies have no limit, so a statement about the other
+// requests must not read them.
+const (
+	isDifferent = `refused_for = '` + inbox.DifferentBody + `'`
+	isRefused   = `refused_for <> '` + inbox.DifferentBody + `'`
+)
+
 // maxNumbers limits the message ids reserved for one request, because anyone can send a long list of events.
 const maxNumbers = 1000
 
@@ -166,56 +173,6 @@ func storedApart(
 }
 
 const (
-	// trimSources shares a source's limits equally among the reasons, and keeps the newest requests of each. So a flood
-	// of one reason can't evict the requests of another. Requests to a disabled source are authentic, and have the
-	// whole limits to themselves.
-	trimSources = `
-WITH kept AS (
-    SELECT id, source_id, size, refused_for = @disabled AS disabled,
-           greatest(row_number() OVER newest / @count::float8, sum(size) OVER newest / @bytes::float8) AS share
-    FROM (SELECT id, source_id, refused_for,
-                 octet_length(body) + octet_length(headers) + coalesce(octet_length(sealed), 0) AS size
-          FROM quarantine WHERE source_id = ANY (@sources) AND NOT held) AS q
-    WINDOW newest AS (PARTITION BY source_id, refused_for ORDER BY id DESC)
-), counted AS (
-    SELECT id, row_number() OVER fair AS n, sum(size) OVER fair AS bytes
-    FROM kept WINDOW fair AS (PARTITION BY source_id, disabled ORDER BY share, id DESC)
-)
-DELETE FROM quarantine AS q USING counted AS c WHERE q.id = c.id AND (c.n > @count OR c.bytes > @bytes)`
-
-	// trimOld checks only the oldest requests.
-	trimOld = `
-DELETE FROM quarantine
-WHERE id IN (SELECT id FROM quarantine WHERE NOT held ORDER BY id LIMIT @page) AND received_at < now() - @age::interval`
-)
-
-// trimPage is the number of requests that one statement deletes or re-encrypts.
-const trimPage = 1000
-
-// TrimQuarantine deletes the given sources' requests that exceed the limits, and every source's requests that are too
-// old.
-func (db *DB) TrimQuarantine(ctx context.Context, sources []int64, limits inbox.QuarantineLimits) error {
-	if len(sources) > 0 {
-		args := pgx.StrictNamedArgs{
-			"sources": sources, "count": limits.Count, "bytes": limits.Bytes, "disabled": inbox.SourceDisabled,
-		}
-		_, err := db.pool.Exec(ctx, trimSources, pg.Planned, args)
-		if err != nil {
-			return fmt.Errorf("trim the quarantine: %w", pg.MapError(err))
-		}
-	}
-	for {
-		tag, err := db.pool.Exec(ctx, trimOld, pg.Planned, pgx.StrictNamedArgs{"page": trimPage, "age": limits.Age})
-		if err != nil {
-			return fmt.Errorf("trim the quarantine: %w", pg.MapError(err))
-		}
-		if tag.RowsAffected() < trimPage {
-			return nil
-		}
-	}
-}
-
-const (
 	listSealedHeads = `
 SELECT id, source_id, sealed FROM quarantine WHERE sealed IS NOT NULL AND id > @after ORDER BY id LIMIT @page`
 	writeSealedHeads = `
@@ -278,7 +235,7 @@ const (
 FROM quarantine AS q
 WHERE (@ids::bigint[] IS NULL OR id = ANY (@ids)) AND (@source::bigint = 0 OR source_id = @source)
   AND (@refused_for::text = '' OR refused_for = @refused_for) AND received_at >= @from AND received_at < @to
-  AND (held OR NOT @held::boolean)
+  AND (held OR NOT @held::boolean) AND (` + isRefused + ` OR NOT @refused::boolean)
   AND (@different_from::bigint = 0 OR different_from @> ARRAY [@different_from::bigint])
   AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
 `
@@ -314,9 +271,8 @@ func (db *DB) listQuarantine(
 ) ([]inbox.Quarantined, error) {
 	args := pg.WithReach(f.Within, pgx.StrictNamedArgs{
 		"after": after, "ids": f.IDs, "source": f.SourceID, "refused_for": f.RefusedFor, "limit": limit,
-		"held":           f.Held,
-		"different_from": differentFrom,
-		"from":           pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
+		"held": f.Held, "refused": f.Refused, "different_from": differentFrom,
+		"from": pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
 	})
 	delete(args, "handlers")
 	rows, _ := db.pool.Query(ctx, sql, pg.Planned, args)
@@ -402,7 +358,8 @@ func (db *DB) DeleteQuarantined(ctx context.Context, by inbox.Actor, id int64) e
 }
 
 const (
-	// reasonsLook is the total number of requests counted. Each source gets an equal share, at least reasonsLeast.
+	// reasonsLook is the total number of requests counted. Each source gets an equal share, at least reasonsLeast,
+	// and as many again for its different bodies.
 	reasonsLook, reasonsLeast = 20_000, 200
 	// reasonsMost is the maximum number of rows in the result.
 	reasonsMost = 500
@@ -417,10 +374,13 @@ SELECT s.name, r.refused_for, r.held, r.n, r.looked >= share.n, r.oldest, r.newe
 FROM share
 CROSS JOIN asked AS s
 CROSS JOIN LATERAL (
-    SELECT refused_for, held, count(*) AS n, sum(count(*)) OVER () AS looked, min(received_at) AS oldest,
-           max(received_at) AS newest, max(id) AS latest
-    FROM (SELECT id, refused_for, held, received_at FROM quarantine
-          WHERE source_id = s.id ORDER BY id DESC LIMIT share.n) AS q
+    SELECT refused_for, held, count(*) AS n, sum(count(*)) OVER (PARTITION BY ` + isDifferent + `) AS looked,
+           min(received_at) AS oldest, max(received_at) AS newest, max(id) AS latest
+    FROM ((SELECT id, refused_for, held, received_at FROM quarantine
+           WHERE source_id = s.id AND ` + isRefused + ` ORDER BY id DESC LIMIT share.n)
+          UNION ALL
+          (SELECT id, refused_for, held, received_at FROM quarantine
+           WHERE source_id = s.id AND ` + isDifferent + ` ORDER BY received_at DESC LIMIT share.n)) AS q
     GROUP BY refused_for, held
 ) AS r
 ORDER BY r.n DESC, r.latest DESC LIMIT @most`

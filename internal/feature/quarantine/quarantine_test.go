@@ -80,6 +80,72 @@ func TestTrimQuarantine(t *testing.T) {
 	trim(two, map[string]int{"no_message_id": 3})
 }
 
+// TestDifferentBodiesFollowRetention: an acknowledged request stays for its source's message_days, and no longer.
+func TestDifferentBodiesFollowRetention(t *testing.T) {
+	t.Parallel()
+	const day = 24 * time.Hour
+	tight := inbox.QuarantineLimits{Count: 1, Bytes: 1, Age: time.Hour}
+	wide := inbox.QuarantineLimits{Count: 100, Bytes: 1 << 20, Age: 1000 * day}
+	for name, test := range map[string]struct {
+		days   int
+		limits inbox.QuarantineLimits
+		want   int
+	}{
+		"longer than the limits":  {30, tight, 3},
+		"shorter than the limits": {2, wide, 1},
+		"forever":                 {0, tight, 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t)
+			f.Exec(t, `UPDATE source SET message_days = $1, outcome_days = 0, key_days = 0`, test.days)
+			for _, age := range []time.Duration{31 * day, 29 * day, 8 * day, day} {
+				f.MustQuarantine(t, inbox.Quarantined{RefusedFor: inbox.DifferentBody, Body: []byte("{}"), Waited: age})
+			}
+			f.MustQuarantine(t, inbox.Quarantined{RefusedFor: inbox.DifferentBody, Held: true, Waited: 31 * day})
+
+			if err := f.TrimQuarantine(t.Context(), []int64{f.SourceID}, test.limits); err != nil {
+				t.Fatal(err)
+			}
+			if got := f.reasons(t)[inbox.DifferentBody]; got != test.want+1 {
+				t.Errorf("%d are left, want %d and the queue's message", got, test.want)
+			}
+		})
+	}
+}
+
+// TestDifferentBodiesHideNothing: however many there are, refused requests still expire and are counted.
+func TestDifferentBodiesHideNothing(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	flood := func() {
+		f.Exec(t, `
+INSERT INTO quarantine (id, numbers, source_id, received_at, refused_for, client, method, query, headers, body)
+SELECT nextval('inbox_message_id'), '{}', $1, now(), 'different_body', '', 'POST', '', '', ''
+FROM generate_series(1, 20000)`, f.SourceID)
+	}
+	flood()
+	f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "signature_mismatch", Waited: 2 * time.Hour})
+	f.MustQuarantine(t, inbox.Quarantined{RefusedFor: "no_message_id"})
+	flood()
+
+	if err := f.TrimQuarantine(t.Context(), nil, inbox.QuarantineLimits{Age: time.Hour}); err != nil {
+		t.Fatal(err)
+	}
+	reasons, err := f.RefusalReasons(t.Context(), 0, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := make(map[string]inbox.Count)
+	for _, r := range reasons {
+		got[r.RefusedFor] = r.Count
+	}
+	want := map[string]inbox.Count{inbox.DifferentBody: {N: 20000, AtLeast: true}, "no_message_id": {N: 1}}
+	if !maps.Equal(got, want) {
+		t.Errorf("RefusalReasons = %v, want %v", got, want)
+	}
+}
+
 // TestAcceptIsOneTransaction: storing the messages and deleting the request is atomic, even with concurrent callers.
 func TestAcceptIsOneTransaction(t *testing.T) {
 	t.Parallel()
