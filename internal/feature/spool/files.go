@@ -36,6 +36,8 @@ type Held struct {
 	Reason   Reason
 	Detail   string // why it is Unreadable
 	Requests []*Request
+
+	key *seal.Keyring // the key that encrypts the file; nil if it couldn't be decrypted
 }
 
 // EachHeld calls do for each file that waits for an operator, oldest first.
@@ -52,6 +54,9 @@ func (f Files) EachHeld(ctx context.Context, do func(*Held) error) error {
 		}
 		if err == nil {
 			err = decode(f.Keys, ofRequests, content, &h.Requests)
+		}
+		if err == nil {
+			h.key, err = keyOf(f.Keys, content)
 		}
 
 		switch {
@@ -85,6 +90,8 @@ func (f Files) Retry(ctx context.Context, h *Held, accept bool) error {
 		r.Accepted = accept
 	}
 
+	// The file keeps its key, because the instances may lack the first key of the caller.
+	f.Keys = h.key
 	was := parseName(h.Name)
 	if err := f.put(ctx, waitingFolder, was.at, was.id, h.Requests); err != nil {
 		return fmt.Errorf("write to the spool: %w", err)

@@ -107,6 +107,12 @@ func encode(keys *seal.Keyring, kind string, value any) ([]byte, error) {
 	return append([]byte(head), sealed...), err
 }
 
+// keyOf returns a ring with only the key that encrypts a file.
+func keyOf(keys *seal.Keyring, content []byte) (*seal.Keyring, error) {
+	_, sealed, _ := bytes.Cut(content, []byte("\n"))
+	return keys.Only(sealed)
+}
+
 // decode returns errors that contain nothing of the content.
 func decode(keys *seal.Keyring, kind string, content []byte, value any) error {
 	line, sealed, _ := bytes.Cut(content, []byte("\n"))

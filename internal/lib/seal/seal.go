@@ -158,6 +158,17 @@ func (r *Keyring) OpenBytes(sealed []byte, context string) ([]byte, error) {
 	return k.open(raw, context)
 }
 
+// Only returns a ring with just the key that the result of SealBytes names. The error is like that of Open.
+func (r *Keyring) Only(sealed []byte) (*Keyring, error) {
+	k, _, err := r.keyOf(sealed)
+	if err != nil {
+		return nil, err
+	}
+	only := &Keyring{}
+	only.keys.Store(&[]key{*k})
+	return only, nil
+}
+
 // keyOf returns the key that a sealed text names, and the rest of the text.
 func (r *Keyring) keyOf(sealed []byte) (_ *key, rest []byte, err error) {
 	rest, ok := bytes.CutPrefix(sealed, []byte(version))
