@@ -35,6 +35,9 @@ type Option func(*DB)
 // WithSecrets sets the keys and functions with which the DB encrypts, decrypts and resolves secrets.
 func WithSecrets(s Secrets) Option { return func(db *DB) { db.secrets = s } }
 
+// KeyFingerprints identifies the keys with which the DB encrypts and decrypts secrets.
+func (db *DB) KeyFingerprints() []string { return db.secrets.Keys.Fingerprints() }
+
 // ToRead makes Ready accept a read-only database, such as a hot standby.
 func ToRead() Option { return func(db *DB) { db.readOnlyOK = true } }
 

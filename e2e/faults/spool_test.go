@@ -266,7 +266,11 @@ func TestSpoolHoldsForAnOperator(t *testing.T) {
 	if err != nil || i.Stop() != nil {
 		t.Fatal("the instance didn't stop, or: ", err)
 	}
-	rekey := []string{"secrets", "rekey", "--database-url", w.URL, "--secret-keys", key + "," + rig.SecretKeys}
+	if err := operator.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	keyFile := rig.TempFile(t, key+","+rig.SecretKeys)
+	rekey := []string{"secrets", "rekey", "--database-url", w.URL, "--secret-keys-file", keyFile}
 	if out := rig.Local(t, 0, rekey...); !strings.Contains(out, "may need the old keys") {
 		t.Errorf("without --spool, rekey prints %s", out)
 	}
@@ -274,9 +278,6 @@ func TestSpoolHoldsForAnOperator(t *testing.T) {
 		t.Fatal(err)
 	}
 	rig.Local(t, 0, append(rekey, "--spool", "file://"+w.folder)...)
-	if err := operator.Stop(); err != nil {
-		t.Fatal(err)
-	}
 	i = w.Start(t, spoolIn(w.folder), func(c *gateway.Config) { c.Settings.SecretKeys = key })
 	registerLikeShop(t, i, "deleted", "{header:X-Id}")
 	command := func(want int, line string) {

@@ -211,7 +211,8 @@ func TestAPIKeyStaysSecret(t *testing.T) {
 	if err := i.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	rig.Local(t, 0, "secrets", "rekey", "--database-url", w.URL, "--secret-keys", newKey+","+rig.SecretKeys)
+	keyFile := rig.TempFile(t, newKey+","+rig.SecretKeys)
+	rig.Local(t, 0, "secrets", "rekey", "--database-url", w.URL, "--secret-keys-file", keyFile)
 	i = w.Start(t, rig.WithSheets(f), onlyFake, func(cfg *gateway.Config) { cfg.Settings.SecretKeys = newKey })
 	i.Expect(t, 0, "gaps check code --since 1h")
 	if err := i.Stop(); err != nil {

@@ -90,7 +90,9 @@ func TestUnsignedCarrier(t *testing.T) {
 	)
 	w := rig.NewWorld(t)
 	var log rig.LockedBuffer
+	newKey := "new:" + strings.TrimPrefix(rig.SecretKeys, "test:")
 	i := w.Start(t, func(cfg *gateway.Config) {
+		cfg.Settings.SecretKeys += "," + newKey
 		cfg.Log = zerolog.New(&log).Level(zerolog.DebugLevel)
 		cfg.Settings.TrustedProxies = []string{"127.0.0.1", "::1"} // this test
 	})
@@ -199,7 +201,7 @@ func TestUnsignedCarrier(t *testing.T) {
 
 	// The new keys seal all of these secrets, and no output shows them.
 	var out bytes.Buffer
-	both := "new:" + strings.TrimPrefix(rig.SecretKeys, "test:") + "," + rig.SecretKeys
+	both := newKey + "," + rig.SecretKeys
 	if status := program.Run(t.Context(), []string{"secrets", "rekey", "--database-url", w.URL, "--secret-keys", both},
 		&out, &out, nil); status != 0 {
 		t.Fatalf("rekey ended with %d: %s", status, out.String())

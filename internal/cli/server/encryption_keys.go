@@ -2,20 +2,27 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // SecretsCommand accesses the database directly, because encryption keys are server settings and not part of the API.
 type SecretsCommand struct {
 	Key   secretsKey   `cmd:"" help:"Generate and print an encryption key for INBOXD_SECRET_KEYS. inboxd does not store the key."`
-	Rekey secretsRekey `cmd:"" help:"Re-encrypt all stored secrets, and the files of --spool, with the first key in --secret-keys. This is safe while instances run, if each of them has all the keys."`
+	Rekey secretsRekey `cmd:"" help:"Re-encrypt all stored secrets, and the files of --spool, with the first key in --secret-keys. Every running instance must have that key. If none is running, the key must come from a file."`
 }
 
 type secretsKey struct {
@@ -50,12 +57,66 @@ func (cmd *secretsRekey) Run(ctx context.Context, c *cli.IO) error {
 		return err
 	}
 	defer db.Close()
+	if err := cmd.checkKeyIsKept(ctx, c, db, secrets.Keys); err != nil {
+		return err
+	}
+
 	resealed, err := db.Rekey(ctx, cli.CommandLineActor())
 	if err != nil {
 		return fmt.Errorf("%d secrets were re-encrypted before this error: %w", resealed, err)
 	}
 	fmt.Fprintf(c.Out, "%d secrets re-encrypted with the first key; the rest already used it\n", resealed)
 	return cmd.rekeySpool(ctx, c, db)
+}
+
+// checkKeyIsKept fails if the first key may exist only in this process, or if an instance couldn't read what it
+// encrypts.
+func (cmd *secretsRekey) checkKeyIsKept(ctx context.Context, c *cli.IO, db *postgres.DB, keys *seal.Keyring) error {
+	if keys.Empty() {
+		return inbox.ErrNoSealingKey
+	}
+	first := keys.Fingerprints()[0]
+	isInFile := slices.Contains(cmd.keysInFiles(c.Settings), first)
+	holders, err := health.NewDB(db.Pool()).KeyHolders(ctx, first, !isInFile)
+	if err != nil {
+		return err
+	}
+
+	const unchanged = "nothing was re-encrypted, because "
+	switch {
+	case len(holders.Without) > 0:
+		return fmt.Errorf(unchanged+"these running instances lack the first key: %s. Give it to every instance and "+
+			"restart them, as docs/secrets.md#replace-a-key describes", cli.OneLine(strings.Join(holders.Without, ", ")))
+	case len(holders.Unknown) > 0:
+		return fmt.Errorf(unchanged+"these instances run a release that doesn't report its keys: %s. First upgrade "+
+			"or stop them", cli.OneLine(strings.Join(holders.Unknown, ", ")))
+	case len(holders.With) == 0 && !isInFile:
+		return errors.New(unchanged + "no instance is running and the first key is in no file, so it could get lost. " +
+			"Start an instance with the key, or put the key into the file of --secret-keys-file")
+	}
+	return nil
+}
+
+// keysInFiles returns the fingerprints of the keys in the key file and in the file of --env-file.
+func (cmd *secretsRekey) keysInFiles(settings cli.SettingsFile) (fingerprints []string) {
+	add := func(source gateway.SecretSettings) {
+		if secrets, err := source.Secrets(); err == nil {
+			fingerprints = append(fingerprints, secrets.Keys.Fingerprints()...)
+		}
+	}
+	if isRegularFile(cmd.SecretKeysFile) {
+		add(gateway.SecretSettings{SecretKeysFile: cmd.SecretKeysFile})
+	}
+	if isRegularFile(settings.Path) {
+		add(gateway.SecretSettings{SecretKeys: saved.Unquoted(settings.Lines.Values()["INBOXD_SECRET_KEYS"])})
+	}
+	return fingerprints
+}
+
+// isRegularFile is false for a pipe, such as <(inboxd secrets key), which keeps nothing.
+func isRegularFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
 }
 
 // rekeySpool re-encrypts the spool of --spool, and warns about other spools that have files.

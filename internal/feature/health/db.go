@@ -71,10 +71,10 @@ ON CONFLICT (name) DO UPDATE SET reported_at = excluded.reported_at, state = exc
 	readInstances = `SELECT name, reported_at, state FROM instance ORDER BY name`
 
 	// readInstancesBriefly omits the tasks that aren't failing. They are nine tenths of a report, and no problem
-	// depends on them.
+	// depends on them, or on the keys.
 	readInstancesBriefly = `
 SELECT name, reported_at,
-       state || jsonb_build_object('tasks', (
+       (state - 'keys') || jsonb_build_object('tasks', (
            SELECT jsonb_object_agg(key, value) FROM jsonb_each(state -> 'tasks') WHERE value ? 'failing_since'
        )) AS state
 FROM instance ORDER BY name`

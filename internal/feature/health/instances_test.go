@@ -44,6 +44,7 @@ func (b *board) start(ctx context.Context, name, roles string, lacks func() []in
 	r := &health.Reporter{
 		Store: b, Counter: tally.NewCounter(time.Now), Clock: time.Now, Name: name, Roles: strings.Fields(roles),
 		Tasks:  periodic.NewResults(time.Now).Tasks,
+		Keys:   func() []string { return nil },
 		Ready:  func() bool { return true },
 		Faults: func() tally.Faults { return tally.Faults{Version: 1, Sources: lacks(), Cause: "a key is missing"} },
 	}

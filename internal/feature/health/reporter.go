@@ -41,6 +41,7 @@ type Reporter struct {
 	Many    float64             // the share of a source's requests from which those that it hasn't taken are many
 	Ready   func() bool         // see tally.Instance
 	Faults  func() tally.Faults // called for each report
+	Keys    func() []string     // see tally.Instance
 	Tasks   func() map[string]tally.Task
 
 	mu          sync.Mutex // guards the fields below
@@ -182,6 +183,7 @@ func (r *Reporter) describe() tally.Instance {
 	r.self.At = now
 	r.self.Ready = ready
 	r.self.Faults = faults
+	r.self.Keys = r.Keys()
 	r.self.Tasks = r.Tasks()
 	if r.slots != nil {
 		r.self.Slots, r.self.Rises = r.slots()

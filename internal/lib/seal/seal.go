@@ -6,8 +6,11 @@ import (
 	"bytes"
 	"crypto/aes"
 	"crypto/cipher"
+	"crypto/hmac"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/base64"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"regexp"
@@ -53,8 +56,16 @@ func (r *Keyring) list() []key {
 }
 
 type key struct {
-	id   string
-	aead cipher.AEAD
+	id          string
+	aead        cipher.AEAD
+	fingerprint string
+}
+
+// fingerprint identifies a key under its id. HMAC is one-way, so the result reveals nothing of the key.
+func fingerprint(id string, raw []byte) string {
+	mac := hmac.New(sha256.New, raw)
+	mac.Write([]byte("inboxd key fingerprint:" + id))
+	return hex.EncodeToString(mac.Sum(nil)[:8])
 }
 
 // Parse reads "id:base64[,id:base64…]", where each key has 32 bytes. An empty text is an empty ring. Errors identify
@@ -85,7 +96,7 @@ func Parse(text string) (*Keyring, error) {
 		if err != nil {
 			return nil, fmt.Errorf("key %d can't be used", i+1)
 		}
-		ring.keys.Store(new(append(ring.list(), key{id, aead})))
+		ring.keys.Store(new(append(ring.list(), key{id, aead, fingerprint(id, raw)})))
 	}
 	return ring, nil
 }
@@ -102,6 +113,16 @@ func NewKey(id string) (string, error) {
 
 // Empty reports whether the ring can't seal.
 func (r *Keyring) Empty() bool { return r == nil || r.keys.Load() == nil }
+
+// Fingerprints returns a text for each key, in the ring's order. Two keys have the same one if they can open each
+// other's texts. It is no secret. The result is never nil.
+func (r *Keyring) Fingerprints() []string {
+	fingerprints := []string{}
+	for _, k := range r.list() {
+		fingerprints = append(fingerprints, k.fingerprint)
+	}
+	return fingerprints
+}
 
 // Sealed reports whether the text has the prefix of a sealed text.
 func Sealed(text string) bool { return strings.HasPrefix(text, Prefix) }

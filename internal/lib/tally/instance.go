@@ -12,6 +12,9 @@ type Instance struct {
 
 	StartedOffline bool `json:"started_offline,omitempty"` // its first report has failed
 
+	// Keys has the fingerprints of the encryption keys. It is nil if the instance's release doesn't report them.
+	Keys []string `json:"keys"`
+
 	Faults   Faults          `json:"faults"`
 	Failures []Failure       `json:"failures,omitempty"`
 	Tasks    map[string]Task `json:"tasks,omitempty"` // by name

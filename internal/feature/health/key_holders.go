@@ -1,0 +1,68 @@
+package health
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/tally"
+)
+
+const keyPollEvery = 250 * time.Millisecond
+
+// KeyHolders groups the names of the running instances by whether they have an encryption key.
+type KeyHolders struct {
+	With, Without []string
+	Unknown       []string // their release reports no keys
+}
+
+// KeyHolders returns which running instances have the key with this fingerprint. It returns at once if all have it.
+// Otherwise it waits until the answer is certain:
+//   - An instance that was killed leaves its report behind, so a report without the key counts only once it is renewed.
+//   - If none is running and awaitFirst is set, an instance that is starting gets some seconds for its first report.
+func (db *DB) KeyHolders(ctx context.Context, fingerprint string, awaitFirst bool) (KeyHolders, error) {
+	var began time.Time
+	for {
+		var now time.Time
+		if err := db.pool.QueryRow(ctx, `SELECT now()`).Scan(&now); err != nil {
+			return KeyHolders{}, fmt.Errorf("look for running instances: %w", pg.MapError(err))
+		}
+		if began.IsZero() {
+			began = now
+		}
+		running, err := db.Running(ctx, now)
+		if err != nil {
+			return KeyHolders{}, fmt.Errorf("look for running instances: %w", pg.MapError(err))
+		}
+
+		holders, isLackRenewed := groupByKey(running, fingerprint, began)
+		mayBeStarting := awaitFirst && len(running) == 0 && now.Sub(began) < reportEvery
+		mayBeDead := len(holders.With) < len(running) && !isLackRenewed
+		if !mayBeStarting && !mayBeDead {
+			return holders, nil
+		}
+		if !periodic.Sleep(ctx, keyPollEvery) {
+			return KeyHolders{}, ctx.Err()
+		}
+	}
+}
+
+// groupByKey also reports whether an instance without the key has reported after the time since.
+func groupByKey(running []tally.Instance, fingerprint string, since time.Time) (h KeyHolders, isLackRenewed bool) {
+	for _, in := range running {
+		switch {
+		case slices.Contains(in.Keys, fingerprint):
+			h.With = append(h.With, in.Name)
+			continue
+		case in.Keys == nil:
+			h.Unknown = append(h.Unknown, in.Name)
+		default:
+			h.Without = append(h.Without, in.Name)
+		}
+		isLackRenewed = isLackRenewed || in.At.After(since)
+	}
+	return h, isLackRenewed
+}
