@@ -15,7 +15,7 @@ import (
 // TestRollingUpgradeOfAnOutbox: instances of two releases are one reader, whichever of them has the lease.
 func TestRollingUpgradeOfAnOutbox(t *testing.T) {
 	current := build(t, *newVersion)
-	release := build(t, release041)
+	release := build(t, *oldVersion)
 	t.Parallel()
 	s, old := newShops(t, release)
 	service := rig.OpenShop(t, pgtest.New(t).URL)

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"net/http"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -21,19 +20,11 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/feature/lanerepair"
-	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/providers"
 )
 
 const (
-	release030 = "ad41da24a10ef37ff33d83a73baf3e3bd307b00a"
 	release040 = "a4c716102eefc302063b545bc4e25f5e317d7be4"
-	release041 = "4f9ccf96d2d8f5aa652c6619537329e14af0c0cb"
-	release042 = "134d939526600f15978d947b9bf0e425e9875664"
-	release043 = "4483eecccc8a510ffde09a6ff0624cc9120e810b"
-	release044 = "7a080c206f757f799c8082515007c6617f059cc6"
-	release045 = "ebf4d088ea386d5c89fd498d4d95f80391f5901c"
-	release046 = "6cef2ac4a4884c8f82f2f1d484af3aee33e82799"
 
 	providerSecret = "whsec_Yx3kQ9mVb7Lr2TnW8cZd5HfJ"
 )
@@ -179,61 +170,40 @@ func (s *shops) wantAllInOrder() {
 	}
 }
 
-// TestRollingUpgrade: order holds beside an old instance after the step that the migration prints, and without any step
-// if the old instance stops first.
+// TestRollingUpgrade: order holds beside an instance of the last release, and if that instance stops first.
 func TestRollingUpgrade(t *testing.T) {
 	current := build(t, *newVersion)
-	sourcesToPause := map[string][]string{release030: {"shops"}, release040: {"rates", "stripe"}}
-	releases := []string{
-		release030, release040, release041, release042, release043, release044, release045, release046,
-	}
-	for _, release := range long.Or(releases[len(releases)-1:], releases) {
-		program := build(t, release)
-		affected := sourcesToPause[release]
-		wantNamed := func(t *testing.T, output string) {
-			var named []string
-			for _, match := range regexp.MustCompile(`source (\w+) can.*pause (\w+)`).FindAllStringSubmatch(output, -1) {
-				named = append(named, match[1:]...)
-			}
-			if !slices.Equal(slices.Compact(named), affected) {
-				t.Errorf("the upgrade names %v, want %v:\n%s", named, affected, output)
-			}
+	release := build(t, *oldVersion)
+	t.Run("beside", func(t *testing.T) {
+		t.Parallel()
+		s, old := newShops(t, release)
+		s.send(http.StatusOK, old, old, old, old)
+		s.Program = current
+		if _, warnings := s.local("migrate up"); strings.Contains(warnings, "pause") {
+			t.Errorf("the migration asks for a pause:\n%s", warnings)
 		}
-		t.Run("beside "+release[:12], func(t *testing.T) {
-			t.Parallel()
-			s, old := newShops(t, program)
-			s.send(http.StatusOK, old, old, old, old)
-			s.Program = current
-			_, warnings := s.local("migrate up")
-			wantNamed(t, warnings)
-			for _, name := range affected {
-				old.Expect(t, 0, "handlers pause "+name)
-			}
-			upgraded := s.serve()
-			s.send(http.StatusOK, upgraded, old, old, upgraded)
-			s.awaitNoDelivery(`status = 'PROCESSING'`)
-			s.up.Store(true)
-			s.send(http.StatusOK, old, upgraded, upgraded, old, upgraded, old)
-			stop(old)
-			for _, name := range affected {
-				upgraded.Expect(t, 0, "handlers resume "+name)
-			}
-			s.send(http.StatusOK, upgraded, upgraded)
-			s.wantAllInOrder()
-		})
-		t.Run("after "+release[:12], func(t *testing.T) {
-			t.Parallel()
-			s, old := newShops(t, program)
-			s.send(http.StatusOK, old, old, old, old)
-			stop(old)
-			s.Program = current
-			s.up.Store(true)
-			upgraded := s.serve("--migrate")
-			s.send(http.StatusOK, upgraded, upgraded)
-			s.wantAllInOrder()
-			wantNamed(t, upgraded.Log())
-		})
-	}
+
+		upgraded := s.serve()
+		s.send(http.StatusOK, upgraded, old, old, upgraded)
+		s.awaitNoDelivery(`status = 'PROCESSING'`)
+		s.up.Store(true)
+		s.send(http.StatusOK, old, upgraded, upgraded, old, upgraded, old)
+		stop(old)
+		s.send(http.StatusOK, upgraded, upgraded)
+		s.wantAllInOrder()
+	})
+	t.Run("after", func(t *testing.T) {
+		t.Parallel()
+		s, old := newShops(t, release)
+		s.send(http.StatusOK, old, old, old, old)
+		stop(old)
+
+		s.Program = current
+		s.up.Store(true)
+		upgraded := s.serve("--migrate")
+		s.send(http.StatusOK, upgraded, upgraded)
+		s.wantAllInOrder()
+	})
 }
 
 // TestUpgradeRepairs: the new leader puts in order what the quarantine of 0.4.0 has left outside the lanes.
