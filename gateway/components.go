@@ -241,6 +241,7 @@ func (g *Gateway) openLeader(context.Context) error {
 	g.leading = lead.Leading
 	runner := jobs.NewRunner(jobs.Config{
 		Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Registerer: g.registry, Logger: log,
+		DiscardOrphans: lead.DiscardOrphans,
 	})
 	erasures := &erasure.Runner{Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Logger: log}
 	indexer := &lookup.Indexer{

@@ -120,6 +120,10 @@ const NeverHad = -1
 type JobSelection struct {
 	Messages []JobMessage
 	Next     int64 // the cursor after these messages; 0 if no messages are left
+
+	// AwaitsOrphans means that nothing was selected, because the job replays the deliveries of a deleted handler, and
+	// some of them aren't discarded yet.
+	AwaitsOrphans bool
 }
 
 // JobPage is the work that a job does in one transaction.

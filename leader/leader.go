@@ -180,15 +180,24 @@ func Paced(started time.Time) time.Time {
 	return time.Now().Add(min(max(countEvery, 500*time.Since(started)), countAtLeast))
 }
 
-// discardOrphans discards a page of the deliveries of deleted handlers.
+// discardOrphans continues at once while it finds deliveries of deleted handlers.
 func (l *Leader) discardOrphans(ctx context.Context) (time.Duration, error) {
+	if n, err := l.DiscardOrphans(ctx); err != nil || n == 0 {
+		return tidyEvery, err
+	}
+	return 0, nil
+}
+
+// DiscardOrphans discards a page of the deliveries of deleted handlers, and returns how many. It is safe for concurrent
+// use.
+func (l *Leader) DiscardOrphans(ctx context.Context) (int, error) {
 	n, err := l.cfg.Store.DiscardOrphans(ctx, leaderPage)
 	if err != nil || n == 0 {
-		return tidyEvery, err
+		return 0, err
 	}
 	l.metrics.orphans.Add(float64(n))
 	l.cfg.Logger.Info().Int("deliveries", n).Msg("discarded deliveries of a deleted handler")
-	return 0, nil
+	return n, nil
 }
 
 // sweepLanes checks a page of lanes, and releases those that are waiting for nothing.

@@ -156,6 +156,11 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 	if err != nil {
 		return plan, err
 	}
+	if awaits, err := db.awaitsOrphans(ctx, &dry); err != nil {
+		return plan, fmt.Errorf("plan a job: %w", pg.MapError(err))
+	} else if awaits {
+		dry.Filter.Also = unfinishedStatuses
+	}
 	names := make(map[int64]string, len(registered))
 	for _, h := range registered {
 		names[h.ID] = h.Name

@@ -61,7 +61,6 @@ func (db *DB) missedItems(ctx context.Context, m *inbox.MessageState, h *inbox.H
 // filter can name that handler if a new one has its name.
 func wasDiscardedAtDeleted(m *inbox.MessageState, registered []*inbox.Handler) bool {
 	return slices.ContainsFunc(m.Deliveries, func(d inbox.DeliveryState) bool {
-		exists := slices.ContainsFunc(registered, func(h *inbox.Handler) bool { return h.ID == d.DeliveryID.Handler })
-		return d.Status == inbox.Discarded && !exists
+		return isDiscardedAtDeleted(d, registered)
 	})
 }

@@ -31,6 +31,11 @@ func (db *DB) SelectForJob(ctx context.Context, j *inbox.Job, limit int) (inbox.
 	if err != nil {
 		return inbox.JobSelection{}, err
 	}
+	if awaits, err := db.awaitsOrphans(ctx, j); err != nil {
+		return inbox.JobSelection{}, fmt.Errorf("select for job %d: %w", j.ID, pg.MapError(err))
+	} else if awaits {
+		return inbox.JobSelection{AwaitsOrphans: true}, nil
+	}
 	s, err := db.selectForJob(ctx, j, limit, registered, &inbox.JobPlan{})
 	if err == nil && len(s.missed) > 0 && j.Filter.OldestFirst && j.Filter.Messages == nil {
 		s.JobSelection, err = db.readAhead(ctx, *j, s, registered)
@@ -116,7 +121,8 @@ func (db *DB) jobItems(
 		return db.firstItems(ctx, j, m, registered)
 	}
 	for _, d := range m.Deliveries {
-		if changedSince(j, d) || !j.Filter.WantsDelivery(d) {
+		isNewer := changedSince(j, d) && !isDiscardedAtDeleted(d, registered) // the job has waited for that discard
+		if isNewer || !j.Filter.WantsDelivery(d) {
 			continue
 		}
 		id, replayNo := d.DeliveryID.Handler, d.ReplayNo

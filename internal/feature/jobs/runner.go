@@ -48,6 +48,9 @@ type Config struct {
 	Ready      func()      // called after deliveries may have become PENDING
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
+
+	// DiscardOrphans discards a page of the deliveries of deleted handlers, and returns how many.
+	DiscardOrphans func(context.Context) (int, error)
 }
 
 // Runner runs bulk operations while this instance is the leader. It processes one page of each job, and then pauses for
@@ -134,7 +137,7 @@ func (j *Runner) turn(ctx context.Context) (time.Duration, error) {
 	return rest, nil
 }
 
-// page processes the next page of a job. It returns false if the handlers had no room for it.
+// page processes the next page of a job. It returns false if the job has to wait, as for room at its handlers.
 func (j *Runner) page(ctx context.Context, job *inbox.Job) (acted bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, jobTimeout)
 	defer cancel()
@@ -148,6 +151,10 @@ func (j *Runner) page(ctx context.Context, job *inbox.Job) (acted bool, err erro
 		selection, err := j.cfg.Store.SelectForJob(ctx, job, jobPage)
 		if err != nil {
 			return false, err
+		}
+		if selection.AwaitsOrphans { // the leader's own task may not run for seconds
+			discarded, err := j.cfg.DiscardOrphans(ctx)
+			return discarded > 0, err
 		}
 		work = &jobWork{JobSelection: selection, cursor: job.Cursor, pageSize: jobPage}
 		j.working[job.ID] = work
