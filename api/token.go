@@ -3,13 +3,13 @@ package api
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"net/http"
 	"time"
 
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/feature/signin"
 )
 
 // TokenStore stores the operators' tokens.
@@ -94,19 +94,15 @@ func (s *server) ListTokens(ctx context.Context, _ ListTokensRequestObject) (Lis
 // CreateToken handles POST /tokens.
 func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObject) (CreateTokenResponseObject, error) {
 	in := request.Body
-	t := &inbox.OperatorToken{
-		Name: in.Name, Role: inbox.Role(in.Role), Scope: inbox.Everything(), ExpiresAt: or(in.ExpiresAt, Time{}).Time,
-	}
-	if in.Sources != nil {
-		t.Scope.Sources = in.Sources
-	}
-	if in.Handlers != nil {
-		t.Scope.Handlers = in.Handlers
-	}
+	t := &inbox.OperatorToken{Name: in.Name, Role: inbox.Role(in.Role), ExpiresAt: or(in.ExpiresAt, Time{}).Time}
+	var err error
 	if in.Pull != nil {
-		if err := s.limitToPull(ctx, t, in); err != nil {
-			return nil, err
-		}
+		err = s.limitToPull(ctx, t, in)
+	} else {
+		t.Scope, err = scopeOf(in)
+	}
+	if err != nil {
+		return nil, err
 	}
 	if in.ExpiresAt != nil && !in.ExpiresAt.After(time.Now()) {
 		return nil, invalid("expires_at", "must be in the future")
@@ -115,7 +111,18 @@ func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObje
 	if err != nil {
 		return nil, orNameTaken(err, "token", in.Name)
 	}
-	return CreateToken201JSONResponse{Token: showToken(t), Secret: secret, Warnings: signin.Warnings(t)}, nil
+	return CreateToken201JSONResponse{Token: showToken(t), Secret: secret}, nil
+}
+
+func scopeOf(in *NewToken) (inbox.Scope, error) {
+	chosen, err := inbox.NewScope(in.Sources, in.Handlers)
+	switch {
+	case errors.Is(err, inbox.ErrSourcesNotChosen):
+		err = invalid("sources", "is required if the handlers are limited. Name the team's sources, or * for all")
+	case errors.Is(err, inbox.ErrHandlersNotChosen):
+		err = invalid("handlers", "is required if the sources are limited. Name the team's handlers, or * for all")
+	}
+	return chosen, err
 }
 
 // RevokeToken handles DELETE /tokens/{name}.

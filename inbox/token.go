@@ -38,6 +38,32 @@ type Scope struct {
 // Everything returns the scope that includes all sources and handlers.
 func Everything() Scope { return Scope{Sources: []string{"*"}, Handlers: []string{"*"}} }
 
+// The errors of NewScope.
+var (
+	ErrSourcesNotChosen  = errors.New("a token that limits its handlers must also name its sources")
+	ErrHandlersNotChosen = errors.New("a token that limits its sources must also name its handlers")
+)
+
+// NewScope returns the scope of a new token. A nil list wasn't given. It means all, unless the other list is limited:
+// with all sources a team could read other teams' messages and passwords, and with all handlers replay into their apps.
+func NewScope(sources, handlers []string) (Scope, error) {
+	s := Everything()
+	if sources != nil {
+		s.Sources = sources
+	}
+	if handlers != nil {
+		s.Handlers = handlers
+	}
+
+	switch {
+	case sources == nil && !s.AllHandlers():
+		return Scope{}, ErrSourcesNotChosen
+	case handlers == nil && !s.AllSources():
+		return Scope{}, ErrHandlersNotChosen
+	}
+	return s, nil
+}
+
 // Check returns an error if either list is empty, or contains an empty or malformed glob.
 func (s Scope) Check() error {
 	for _, globs := range [][]string{s.Sources, s.Handlers} {

@@ -9,7 +9,7 @@ test('a token is created, used and revoked', async t => {
   const page = await open(t, inboxd, {
     token: await inboxd.token('admin'),
     at: '/tokens',
-    allow: /status of (401|409)/
+    allow: /status of (401|409|422)/
   })
   const make = async (name, role) => {
     await page.getByRole('button', { name: 'Create a token…' }).click()
@@ -18,7 +18,11 @@ test('a token is created, used and revoked', async t => {
     await page.getByRole('textbox', { name: 'Sources' }).fill('shop-*, billing')
     await page.getByLabel('Valid until').fill('2099-12-31')
   }
+  const handlers = page.getByRole('textbox', { name: 'Handlers' })
   await make('on-call', 'operate')
+  await page.getByRole('button', { name: 'Create the token' }).click()
+  await page.getByText('is required if the sources are limited').waitFor()
+  await handlers.fill('*')
   await lookAround(page, 'tokens-make')
   await page.getByRole('button', { name: 'Create the token' }).click()
   const text = (await page.getByText(/^inboxd_/).textContent()) ?? ''
@@ -29,6 +33,7 @@ test('a token is created, used and revoked', async t => {
   assert.ok(expires_at.startsWith('2099-12-31') || expires_at.startsWith('2100-01-01'), expires_at)
 
   await make('on-call', 'admin')
+  await handlers.fill('*')
   await page.getByRole('button', { name: 'Create the token' }).click()
   await page.getByText('The name is taken').waitFor()
   assert.ok(await page.getByRole('radio', { name: 'admin' }).isChecked(), 'the choice is lost')
@@ -76,7 +81,8 @@ test('the audit shows who changed what', async t => {
 
 test('what the role does not allow is not offered', async t => {
   const inboxd = await start(t)
-  for (const token of [await inboxd.token('operate'), await inboxd.token('admin', { sources: ['shop-*'] })]) {
+  const team = { sources: ['shop-*'], handlers: ['*'] }
+  for (const token of [await inboxd.token('operate'), await inboxd.token('admin', team)]) {
     const page = await open(t, inboxd, { token, at: '/tokens' })
     await page.getByRole('heading', { name: 'No such page' }).waitFor()
     assert.equal(await page.getByRole('link', { name: 'Tokens' }).count(), 0)

@@ -4,36 +4,12 @@ package access_test
 
 import (
 	"fmt"
-	"net/http"
 	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
-
-func TestTokenForAllSourcesGetsWarning(t *testing.T) {
-	t.Parallel()
-	const warning = "password or token of every source"
-	w := rig.NewWorld(t)
-	i := w.Start(t)
-	for line, want := range map[string]bool{
-		"a --role admin --handler a-*":                         true,
-		"b --role admin --handler a-* --database-url " + w.URL: true,
-		"c --role admin --handler a-* --source a-*":            false,
-		"d --role operate --handler a-*":                       false,
-		"e --role admin":                                       false,
-	} {
-		if _, stderr := i.Say(t, 0, strings.Fields("tokens create "+line)...); strings.Contains(stderr, warning) != want {
-			t.Errorf("tokens create %s prints %q; want the warning = %v", line, stderr, want)
-		}
-	}
-	var created client.CreatedToken
-	i.Call(t, http.MethodPost, "/tokens",
-		map[string]any{"name": "f", "role": "admin", "handlers": []string{"a-*"}}, &created)
-	rig.WantTexts(t, "the API's warnings", strings.Join(created.Warnings, "\n"), warning)
-}
 
 func TestChangeThatDisclosesAPasswordGetsWarning(t *testing.T) {
 	t.Parallel()

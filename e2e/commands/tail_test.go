@@ -171,7 +171,7 @@ func TestTailLimit(t *testing.T) {
 	i := rig.NewWorld(t).Start(t)
 	var made struct{ Secret string }
 	i.Call(t, http.MethodPost, "/tokens", map[string]any{
-		"name": "some", "role": "read", "sources": []string{"shop"},
+		"name": "some", "role": "read", "sources": []string{"shop"}, "handlers": []string{"*"},
 	}, &made)
 	some := *i
 	some.Token = made.Secret

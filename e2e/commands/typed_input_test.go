@@ -63,17 +63,6 @@ func TestTryWarnsOfComparisons(t *testing.T) {
 	warns(t, i, "", "handlers", "try", `body.id == "1"`)
 }
 
-func TestTokenForAllHandlersGetsWarning(t *testing.T) {
-	t.Parallel()
-	i := rig.NewWorld(t).Start(t)
-	for line, warning := range map[string]string{
-		"a --role operate --source a-*": "any handler", "b --role admin --source a-*": "any handler",
-		"c --role operate --source a-* --handler a-*": "", "d --source a-*": "", "e --role operate": "",
-	} {
-		warns(t, i, warning, strings.Fields("tokens create "+line)...)
-	}
-}
-
 func TestDryRunThatComparesSecretsIsAudited(t *testing.T) {
 	t.Parallel()
 	i := rig.NewWorld(t).Start(t)

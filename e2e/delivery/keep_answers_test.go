@@ -49,7 +49,8 @@ func TestKeepAnswers(t *testing.T) {
 	i.Expect(t, 0, "messages list --text fatal", "answer: «Fatal» error")
 	i.Expect(t, 0, "deliveries get "+wantFound(i, "&handler=books", 1)[0].ID, "Fatal error")
 	wantFound(i, "&handler=plain", 0)
-	other := rig.CreateToken(t, i, map[string]any{"name": "other", "role": "operate", "handlers": []string{"plain"}})
+	other := rig.CreateToken(t, i,
+		map[string]any{"name": "other", "role": "operate", "sources": []string{"*"}, "handlers": []string{"plain"}})
 	wantFound(&rig.Instance{Admin: i.Admin, Token: other}, "", 0)
 
 	i.Expect(t, 0, "messages replay --handler books --text fatal", "skips known event IDs")

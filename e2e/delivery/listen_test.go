@@ -139,7 +139,8 @@ func TestListenBesideProduction(t *testing.T) {
 	ann := newLocalService(t)
 	bob := newLocalService(t)
 	rig.RegisterHandler(t, i, "books", "http://"+production.address, map[string]any{"sources": []string{"shop"}})
-	bobToken := rig.CreateToken(t, i, map[string]any{"name": "bob", "role": "operate", "sources": []string{"shop"}})
+	bobToken := rig.CreateToken(t, i,
+		map[string]any{"name": "bob", "role": "operate", "sources": []string{"shop"}, "handlers": []string{"*"}})
 	annListens := startListen(t, i, i.Token, ann.address, "--source", "shop", "--type", "pa*")
 	bobListens := startListen(t, i, bobToken, "--to", "http://"+bob.address+"/hooks?key=k", "--since", "1h", "--json")
 
@@ -222,7 +223,7 @@ func TestListenRefusals(t *testing.T) {
 	t.Parallel()
 	_, i := rig.ShopAndBooks(t)
 	as := func(name, role, source string) *rig.Instance {
-		token := map[string]any{"name": name, "role": role, "sources": []string{source}}
+		token := map[string]any{"name": name, "role": role, "sources": []string{source}, "handlers": []string{"*"}}
 		return &rig.Instance{Admin: i.Admin, Token: rig.CreateToken(t, i, token)}
 	}
 	to := " " + newLocalService(t).address

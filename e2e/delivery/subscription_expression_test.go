@@ -198,7 +198,7 @@ func TestTrySubscription(t *testing.T) {
 	// A token that is limited to some sources tries it only on those.
 	var made client.CreatedToken
 	i.Call(t, http.MethodPost, "/tokens", map[string]any{
-		"name": "banker", "role": "operate", "sources": []string{"bank"},
+		"name": "banker", "role": "operate", "sources": []string{"bank"}, "handlers": []string{"*"},
 	}, &made)
 	i.Token = made.Secret
 	if got := try(map[string]any{}); got != "0 0 0" {

@@ -61,7 +61,7 @@ func TestPagerIsNotified(t *testing.T) {
 	// A token that is limited to some handlers can't read or forward notices about others.
 	var made struct{ Secret string }
 	i.Call(t, http.MethodPost, "/tokens", map[string]any{
-		"name": "team", "role": "admin", "handlers": []string{"team-*"},
+		"name": "team", "role": "admin", "sources": []string{"*"}, "handlers": []string{"team-*"},
 	}, &made)
 	team := rig.Operators{URL: i.Admin, Token: made.Secret}
 	var list struct{ Items []struct{ Source string } }

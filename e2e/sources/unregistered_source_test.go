@@ -82,7 +82,7 @@ func TestMistypedURL(t *testing.T) {
 	// A token that is limited to some sources doesn't see requests to unknown sources.
 	var created client.CreatedToken
 	one.Call(t, http.MethodPost, "/tokens", map[string]any{
-		"name": "shopkeeper", "role": "admin", "sources": []string{"shop"},
+		"name": "shopkeeper", "role": "admin", "sources": []string{"shop"}, "handlers": []string{"*"},
 	}, &created)
 	keeper := *one
 	keeper.Token = created.Secret

@@ -137,13 +137,15 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
       close={close}
       onAct={async (_, form) => {
         const day = String(form.get('until'))
+        const sources = splitList(String(form.get('sources')))
+        const handlers = splitList(String(form.get('handlers')))
         done(
           await call('post', '/tokens', {
             body: {
               name: String(form.get('name')).trim(),
               role: form.get('role') as Schemas['Role'],
-              sources: splitList(String(form.get('sources'))),
-              handlers: splitList(String(form.get('handlers'))),
+              ...(sources.length === 0 ? {} : { sources }),
+              ...(handlers.length === 0 ? {} : { handlers }),
               ...(day === '' ? {} : { expires_at: new Date(`${day}T23:59:59${inUTC ? 'Z' : ''}`).toISOString() })
             }
           })
@@ -163,8 +165,9 @@ function Create({ close, done }: { close: () => void; done: (made: Schemas['Crea
         ))}
       </fieldset>
       <TextField label="Valid until the end of" hint="leave empty for no expiry" name="until" type="date" />
-      <TextField label="Sources" hint="names, such as shop-*" name="sources" required defaultValue="*" />
-      <TextField label="Handlers" hint="names, such as billing-*" name="handlers" required defaultValue="*" />
+      <p>To limit the token to a team, fill in both lists. If both are empty, it reaches everything.</p>
+      <TextField label="Sources" hint="names, such as shop-*, or * for all" name="sources" />
+      <TextField label="Handlers" hint="names, such as billing-*, or * for all" name="handlers" />
     </ActionDialog>
   )
 }

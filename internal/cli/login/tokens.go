@@ -5,14 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/feature/signin"
 )
 
 // TokensCommand is `inboxd tokens`.
@@ -28,27 +26,37 @@ type tokensCreate struct {
 	Name     string     `arg:"" help:"Name of the token, usually that of the person or program that will use it."`
 	Role     string     `default:"read" enum:"read,operate,admin" help:"Role of the token, from least to most privileged: read, operate or admin."`
 	Expires  *time.Time `ahead:"" span:"" placeholder:"TIME" help:"Expiry date, such as 2027-01-31, or lifetime, such as 12h or 90d. By default, the token doesn't expire."`
-	Sources  []string   `name:"source" placeholder:"GLOB" default:"*" help:"Limit the token to sources whose names match this glob. The flag can be repeated."`
-	Handlers []string   `name:"handler" placeholder:"GLOB" default:"*" help:"Limit the token to handlers whose names match this glob. The flag can be repeated."`
+	Sources  []string   `name:"source" placeholder:"GLOB" help:"Limit the token to sources whose names match this glob; * means all. It needs --handler too. The flag can be repeated."`
+	Handlers []string   `name:"handler" placeholder:"GLOB" help:"Limit the token to handlers whose names match this glob; * means all. It needs --source too. The flag can be repeated."`
 	Pull     string     `placeholder:"HANDLER" help:"Only allow pulling the deliveries of this pull handler."`
 }
 
 // Validate is called once the arguments are parsed.
 func (cmd *tokensCreate) Validate() error {
-	all := []string{"*"}
-	if cmd.Pull != "" && (cmd.Role != "read" || !slices.Equal(cmd.Sources, all) || !slices.Equal(cmd.Handlers, all)) {
+	if cmd.Pull != "" && (cmd.Role != "read" || cmd.Sources != nil || cmd.Handlers != nil) {
 		return errors.New("--pull can't be combined with --role, --source or --handler")
 	}
 	return nil
 }
 
-func (cmd *tokensCreate) Run(ctx context.Context, c *cli.IO) error {
-	token := &inbox.OperatorToken{
-		Name: cmd.Name, Role: inbox.Role(cmd.Role), Scope: inbox.Scope{Sources: cmd.Sources, Handlers: cmd.Handlers},
+// scope returns the scope that --source and --handler name.
+func (cmd *tokensCreate) scope() (inbox.Scope, error) {
+	scope, err := inbox.NewScope(cmd.Sources, cmd.Handlers)
+	switch {
+	case errors.Is(err, inbox.ErrSourcesNotChosen):
+		return scope, cli.UsageError{Err: fmt.Errorf("%w. Add --source GLOB, or --source '*' for all", err)}
+	case errors.Is(err, inbox.ErrHandlersNotChosen):
+		return scope, cli.UsageError{Err: fmt.Errorf("%w. Add --handler GLOB, or --handler '*' for all", err)}
 	}
-	if err := token.Scope.Check(); err != nil {
+	return scope, scope.Check()
+}
+
+func (cmd *tokensCreate) Run(ctx context.Context, c *cli.IO) error {
+	scope, err := cmd.scope()
+	if err != nil {
 		return err
 	}
+	token := &inbox.OperatorToken{Name: cmd.Name, Role: inbox.Role(cmd.Role), Scope: scope}
 	if cmd.Expires != nil {
 		token.ExpiresAt = *cmd.Expires
 		if !token.ExpiresAt.After(time.Now()) {
@@ -63,10 +71,6 @@ func (cmd *tokensCreate) Run(ctx context.Context, c *cli.IO) error {
 		created, err := store.create(ctx, token)
 		if err != nil {
 			return err
-		}
-		created.Warnings = signin.Warnings(token) // the database and older servers return none
-		for _, warning := range created.Warnings {
-			c.Warn(warning)
 		}
 		return cmd.Show(c, created, func(w io.Writer) { fmt.Fprintln(w, created.Secret) })
 	})
