@@ -24,6 +24,8 @@ type ApplyStore interface {
 	SetOwner(ctx context.Context, by inbox.Actor, owner string, objects []inbox.Object) error
 	// UnfinishedDeliveries counts the deliveries that would be discarded if the handler were deleted.
 	UnfinishedDeliveries(ctx context.Context, handler int64) (int64, error)
+	// AuthenticRequests counts the quarantined requests that could never be delivered if the source were deleted.
+	AuthenticRequests(ctx context.Context, source int64) (int64, error)
 }
 
 // ApplyConfiguration implements the operation.
@@ -74,6 +76,12 @@ var errRollBack = errors.New("roll back")
 func (s *server) apply(ctx context.Context, in *ApplyRequest) (Applied, error) {
 	if s.cfg.Transact == nil {
 		return Applied{}, conflict("This instance can't apply a configuration.")
+	}
+	if in.Sources == nil && in.Handlers == nil {
+		return Applied{}, invalid("sources", "is required if handlers is omitted. To list no entries, send []")
+	}
+	if or(in.DiscardUnfinished, false) && !or(in.Prune, false) {
+		return Applied{}, invalid("discard_unfinished", "is allowed only with prune")
 	}
 	ctx = context.WithValue(ctx, applyKey{}, in)
 	probes := &brokerProbes{ping: s.cfg.Ping, results: make(map[brokerProbe]inbox.Result)}
@@ -306,17 +314,28 @@ func (a *applier) refuse(path string, err error) error {
 	return nil
 }
 
-// refusal returns all mistakes as one error, or nil. It is a 403 if the token is the only obstacle.
+// refusal returns all mistakes as one error, or nil. It is a 403 if the token is the only obstacle. It is a 409 if the
+// entries are right, and only the state of what they prune is in the way.
 func (a *applier) refusal() error {
 	if len(a.refusals) == 0 {
 		return nil
 	}
-	all := &apiError{kind: ProblemForbidden, detail: "Nothing was changed."}
+	all := &apiError{kind: ProblemInvalid, detail: "Nothing was changed."}
+	var forbidden, undeletable int
 	for _, e := range a.refusals {
 		all.fields = append(all.fields, e.fields...)
-		if e.kind != ProblemForbidden {
-			all.kind = ProblemInvalid
+		switch {
+		case e.kind == ProblemForbidden:
+			forbidden++
+		case e.kind == ProblemConflict && e.hasFieldPrefix(pruneField):
+			undeletable++
 		}
+	}
+	switch len(a.refusals) {
+	case forbidden:
+		all.kind = ProblemForbidden
+	case undeletable:
+		all.kind = ProblemConflict
 	}
 	return all
 }

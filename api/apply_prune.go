@@ -12,7 +12,11 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/feature/affected"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 )
+
+// pruneField is the path of a refused deletion, which has no entry in the request.
+const pruneField = "prune"
 
 // ownerOf returns the owner as it is stored. That of a team's token includes the token's scope. So teams whose files
 // have the same name don't prune each other's entries, and a team can't add an entry to what an admin prunes.
@@ -142,31 +146,57 @@ func (a *applier) prune(ctx context.Context, objects []inbox.Object, handlers []
 			Kind: ObjectKind(object.Kind), Name: object.Name, Action: AppliedDelete, Fields: []FieldChange{},
 		}
 		if object.Kind == inbox.KindHandler {
-			var discarded int64
-			if discarded, err = a.store.UnfinishedDeliveries(ctx, id); err != nil {
-				return err
-			}
-			change.DiscardedDeliveries = &discarded
 			pruned[object.Name] = true
-			_, err = a.api.DeleteHandler(ctx, DeleteHandlerRequestObject{Name: object.Name})
+			change.DiscardedDeliveries, err = a.pruneHandler(ctx, object.Name, id)
 		} else {
 			a.checkSubscribers(ctx, object.Name, slices.DeleteFunc(subscribers[object.Name], isPruned))
-			if pool := a.api.pool(); pool != nil {
-				for _, warning := range affected.ByDeletedSource(ctx, pool, within(ctx), id) {
-					a.note("", "%s", warning)
-				}
-			}
-			_, err = a.api.DeleteSource(ctx, DeleteSourceRequestObject{Name: object.Name})
+			err = a.pruneSource(ctx, object.Name, id)
 		}
 		if e := toAPIError(err); err != nil && problems[e.kind].status < 500 {
 			err = &apiError{kind: e.kind, detail: fmt.Sprintf("The %s can't be deleted. %s", object, e.detail)}
 		}
-		if err := a.refuse("prune", err); err != nil {
+		if err := a.refuse(pruneField, err); err != nil {
 			return err
 		}
 		a.result.Changes = append(a.result.Changes, change)
 	}
 	return nil
+}
+
+// pruneHandler deletes a handler, and returns the number of its unfinished deliveries.
+func (a *applier) pruneHandler(ctx context.Context, name string, id int64) (*int64, error) {
+	params := DeleteHandlerParams{DiscardUnfinished: a.in.DiscardUnfinished}
+	if _, err := a.api.DeleteHandler(ctx, DeleteHandlerRequestObject{Name: name, Params: params}); err != nil {
+		return nil, err
+	}
+
+	discarded, err := a.store.UnfinishedDeliveries(ctx, id)
+	if discarded > 0 {
+		a.note("", "To send the discarded deliveries of the handler %s to another one: %s", name,
+			tally.ReplayDiscards(name, false))
+	}
+	return &discarded, err
+}
+
+// pruneSource deletes a source, and reports what that does to its deliveries and its quarantine.
+func (a *applier) pruneSource(ctx context.Context, name string, id int64) error {
+	if pool := a.api.pool(); pool != nil {
+		for _, warning := range affected.ByDeletedSource(ctx, pool, within(ctx), id) {
+			a.note("", "%s", warning)
+		}
+	}
+
+	params := DeleteSourceParams{DiscardUnfinished: a.in.DiscardUnfinished}
+	if _, err := a.api.DeleteSource(ctx, DeleteSourceRequestObject{Name: name, Params: params}); err != nil {
+		return err
+	}
+
+	stranded, err := a.store.AuthenticRequests(ctx, id)
+	if stranded > 0 {
+		a.note("", "Authentic requests in the quarantine of the source %s that can no longer be delivered: %d.", name,
+			stranded)
+	}
+	return err
 }
 
 // lock returns the id of an object, which no other request can change afterwards.

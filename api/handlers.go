@@ -232,7 +232,8 @@ func (s *server) DeleteHandler(
 	} else if err := checkSubscriptions(scope(ctx), h.Sources); err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Store.DeleteHandler(ctx, actor(ctx), request.Name); err != nil {
+	discard := or(request.Params.DiscardUnfinished, false)
+	if err := s.cfg.Store.DeleteHandler(ctx, actor(ctx), request.Name, discard); err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
 	}
 	s.reload(ctx)

@@ -127,7 +127,7 @@ func TestMessagesAndDeliveries(t *testing.T) {
 		t.Errorf("the timeline is %+v", timeline)
 	}
 	// A deleted handler's name still works as a filter for its deliveries.
-	g.must(t, 204, "DELETE", "/api/v1/handlers/books", "")
+	g.must(t, 204, "DELETE", "/api/v1/handlers/books?discard_unfinished=true", "")
 	if list := into[api.DeliveryList](t,
 		g.must(t, 200, "GET", "/api/v1/deliveries?handler=books&status=DONE", "")); len(list.Items) != 1 {
 		t.Errorf("the deleted handler's deliveries are %+v", list)

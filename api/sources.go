@@ -283,7 +283,8 @@ func (s *server) changeSource(
 func (s *server) DeleteSource(
 	ctx context.Context, request DeleteSourceRequestObject,
 ) (DeleteSourceResponseObject, error) {
-	if err := s.cfg.Store.DeleteSource(ctx, actor(ctx), request.Name); err != nil {
+	discard := or(request.Params.DiscardUnfinished, false)
+	if err := s.cfg.Store.DeleteSource(ctx, actor(ctx), request.Name, discard); err != nil {
 		return nil, orNotFound(err, "source", request.Name)
 	}
 	s.reload(ctx)

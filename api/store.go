@@ -44,7 +44,8 @@ type SourceStore interface {
 		ctx context.Context, by inbox.Actor, action inbox.Action, name string,
 		change func(s *inbox.Source, now time.Time) error,
 	) (*inbox.Source, error)
-	DeleteSource(ctx context.Context, by inbox.Actor, name string) error
+	// DeleteSource fails with ErrConflict if the source's quarantine has authentic requests, unless discard is set.
+	DeleteSource(ctx context.Context, by inbox.Actor, name string, discard bool) error
 	// AuditTest records in the audit log that a test event is sent to the source.
 	AuditTest(ctx context.Context, by inbox.Actor, source *inbox.Source) error
 	// SourceByID returns a source, even if it is deleted.
@@ -66,7 +67,8 @@ type HandlerStore interface {
 		ctx context.Context, by inbox.Actor, action inbox.Action, name string,
 		change func(h *inbox.Handler, now time.Time) error,
 	) (*inbox.Handler, error)
-	DeleteHandler(ctx context.Context, by inbox.Actor, name string) error
+	// DeleteHandler fails with ErrConflict if the handler has a backlog, unless discard is set.
+	DeleteHandler(ctx context.Context, by inbox.Actor, name string, discard bool) error
 	HandlerNamed(ctx context.Context, name string) (int64, error)
 	// BlockedKeys lists the ordering keys that a failed delivery blocks, starting after the given lane. Pass next as
 	// after to get the following page.

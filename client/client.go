@@ -50,6 +50,19 @@ func New(url, token string) (*Client, error) {
 		}))
 }
 
+// DiscardUnfinished is an option of DeleteHandler and DeleteSource. If discard is set, they also delete a handler that
+// has a backlog, or a source whose quarantine has authentic requests.
+func DiscardUnfinished(discard bool) RequestEditorFn {
+	return func(_ context.Context, request *http.Request) error {
+		if discard {
+			query := request.URL.Query()
+			query.Set("discard_unfinished", "true")
+			request.URL.RawQuery = query.Encode()
+		}
+		return nil
+	}
+}
+
 // Read decodes the response of a call and closes its body. It returns an *Error for a problem response. Pass it the
 // results of a Client method directly.
 func Read[T any](response *http.Response, err error) (T, error) {

@@ -1,7 +1,21 @@
-# Omitting one of these lists selects everything. So the client omits only nil, and the server refuses an empty list.
 overlay: 1.0.0
-info: {title: Lists that the Go client sends even if they are empty, version: 1.0.0}
+info: {title: Where the Go client differs from the document, version: 1.0.0}
 actions:
+  # DiscardUnfinished in client.go sets this parameter, so that the usual call needs no argument for it.
+  - target: $.paths['/sources/{name}'].delete.parameters
+    remove: true
+  - target: $.paths['/handlers/{name}'].delete.parameters
+    remove: true
+  - target: $.components.parameters.DiscardUnfinished
+    remove: true
+
+  # An apply needs one of these lists, and an empty one counts.
+  - target: $.components.schemas.ApplyRequest.properties.sources
+    update: {x-omitempty: false, x-omitzero: true}
+  - target: $.components.schemas.ApplyRequest.properties.handlers
+    update: {x-omitempty: false, x-omitzero: true}
+
+  # Omitting one of these lists selects everything. So the client omits only nil, and the server refuses an empty list.
   - target: $.components.schemas.NewToken.properties.sources
     update: {x-omitempty: false, x-omitzero: true}
   - target: $.components.schemas.NewToken.properties.handlers

@@ -8,6 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/feature/quarantine"
 )
 
 // ApplyTx is the database within the transaction of an apply. Each method of DB that would be a transaction is a
@@ -158,4 +159,9 @@ func (tx ApplyTx) UnfinishedDeliveries(ctx context.Context, handler int64) (n in
 		return 0, fmt.Errorf("count unfinished deliveries: %w", pg.MapError(err))
 	}
 	return n, nil
+}
+
+// AuthenticRequests counts the quarantined requests that could never be delivered if the source were deleted.
+func (tx ApplyTx) AuthenticRequests(ctx context.Context, source int64) (int64, error) {
+	return quarantine.CountAuthentic(ctx, tx.pool, source)
 }

@@ -243,16 +243,22 @@ func (d *Draft) checkStorable(ctx context.Context, audited map[string]any) error
 }
 
 // DeleteSource removes a source from the draft.
-func (d *Draft) DeleteSource(_ context.Context, _ inbox.Actor, name string) error {
-	delete(d.sources, name)
-	return nil
+func (d *Draft) DeleteSource(ctx context.Context, _ inbox.Actor, name string, discard bool) error {
+	s, err := d.Source(ctx, name)
+	if err == nil {
+		err = checkSourceDeletion(ctx, d.pool, s, discard)
+	}
+	if err == nil {
+		delete(d.sources, name)
+	}
+	return err
 }
 
 // DeleteHandler removes a handler from the draft.
-func (d *Draft) DeleteHandler(ctx context.Context, by inbox.Actor, name string) error {
+func (d *Draft) DeleteHandler(ctx context.Context, by inbox.Actor, name string, discard bool) error {
 	h, err := d.Handler(ctx, name)
 	if err == nil {
-		err = checkDeliveriesInReach(ctx, d.pool, by, h.ID)
+		err = checkHandlerDeletion(ctx, d.pool, by, h, discard)
 	}
 	if err == nil {
 		delete(d.handlers, name)

@@ -80,7 +80,7 @@ func TestAuditMasksSecrets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := f.DeleteSource(t.Context(), storetest.Operator, "audited"); err != nil {
+	if err := f.DeleteSource(t.Context(), storetest.Operator, "audited", true); err != nil {
 		t.Fatal(err)
 	}
 	entries := f.AuditEntries(t, inbox.AuditFilter{Object: "audited"})

@@ -294,7 +294,7 @@ func TestBizKeyOfDeletedHandler(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.MustInsert(t, f.Keyed("first", "order 1"), f.Keyed("second", "order 2"), f.Keyed("third", "order 2"))
-	if err := f.DeleteHandler(t.Context(), storetest.Operator, "books"); err != nil {
+	if err := f.DeleteHandler(t.Context(), storetest.Operator, "books", true); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := f.DiscardOrphans(t.Context(), 10); n != 2 || err != nil {

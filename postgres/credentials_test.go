@@ -106,7 +106,7 @@ func TestCredentialsAreSealed(t *testing.T) {
 		t.Errorf("another handler's credentials open: %v, %v", h.Credentials.Kinds(), err)
 	}
 	for _, name := range []string{"books", "plain"} {
-		if err := two.DeleteHandler(t.Context(), storetest.Operator, name); err != nil {
+		if err := two.DeleteHandler(t.Context(), storetest.Operator, name, true); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -228,7 +228,9 @@ UPDATE token SET revoked_at = now() WHERE role = 'pull' AND @name::text = ANY (h
 
 // DeleteHandler marks a handler as deleted, which frees its name. The leader then discards its deliveries. The secrets
 // are erased. A placeholder replaces them, because the table's CHECK requires at least one.
-func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) error {
+//
+// It returns ErrConflict if the handler has a backlog, unless discard is set.
+func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string, discard bool) error {
 	var refused error
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, readHandler+" FOR UPDATE OF handler", pgx.StrictNamedArgs{"name": name})
@@ -236,7 +238,7 @@ func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string) er
 		if err != nil {
 			return err
 		}
-		refused = checkDeliveriesInReach(ctx, tx, by, handler.ID)
+		refused = checkHandlerDeletion(ctx, tx, by, handler, discard)
 		if refused != nil {
 			return refused
 		}

@@ -100,7 +100,7 @@ func TestAlertURLIsSealed(t *testing.T) {
 	}
 	setFormat("oncall", "")
 	check("without its format", "oncall", "https://chat.example/***")
-	if err := db.DeleteHandler(t.Context(), storetest.Operator, "plain"); err != nil {
+	if err := db.DeleteHandler(t.Context(), storetest.Operator, "plain", true); err != nil {
 		t.Error(err)
 	}
 }

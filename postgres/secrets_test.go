@@ -133,7 +133,7 @@ func TestRekeyOfASecretThatSignsABacklog(t *testing.T) {
 	handler.AsProvider = true
 	handler.Sources = []string{"shop"}
 	err := errors.Join(one.CreateSource(ctx, storetest.Operator, source),
-		one.CreateHandler(ctx, storetest.Operator, handler), one.DeleteSource(ctx, storetest.Operator, "shop"))
+		one.CreateHandler(ctx, storetest.Operator, handler), one.DeleteSource(ctx, storetest.Operator, "shop", true))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -103,7 +103,7 @@ var reliedUpon = []struct {
 		return err
 	}, `SELECT count(*) FROM token WHERE name = 'ann'`},
 	{"a deleted source", func(t *testing.T, f *fixture) error {
-		return f.DeleteSource(t.Context(), storetest.Operator, "shop")
+		return f.DeleteSource(t.Context(), storetest.Operator, "shop", true)
 	}, `SELECT count(*) FROM source WHERE name = 'shop' AND deleted_at IS NOT NULL`},
 }
 

@@ -251,12 +251,19 @@ WHERE as_provider AND sources && ARRAY [@name, '*'] AND deleted_at IS NULL ORDER
 
 // DeleteSource marks a source as deleted, erases its secrets, and frees its name. If a handler with as_provider may
 // have unfinished deliveries of it, the secrets that sign them stay, and the leader erases them later.
-func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string) error {
+//
+// It returns ErrConflict if the source's quarantine has authentic requests, unless discard is set.
+func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string, discard bool) error {
+	var refused error
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, readSource+" FOR UPDATE", pgx.StrictNamedArgs{"name": name})
 		source, err := pgx.CollectExactlyOneRow(rows, db.scanSource)
 		if err != nil {
 			return err
+		}
+		refused = checkSourceDeletion(ctx, tx, source, discard)
+		if refused != nil {
+			return refused
 		}
 		rows, _ = tx.Query(ctx, readSigningHandlers, pgx.StrictNamedArgs{"name": name})
 		handlers, err := pgx.CollectRows(rows, db.scanHandler)
@@ -281,6 +288,9 @@ func (db *DB) DeleteSource(ctx context.Context, by inbox.Actor, name string) err
 			Action: inbox.SourceDelete, Object: name, Source: source.ID, Before: auditSource(source, source),
 		})
 	})
+	if refused != nil {
+		return refused
+	}
 	if err != nil {
 		return fmt.Errorf("delete source %q: %w", name, pg.MapError(err))
 	}

@@ -187,6 +187,7 @@ test('a source is shown, changed and deleted', async t => {
   assert.equal(await reader.getByRole('button', { name: /…$/ }).count(), 0)
 
   await page.getByRole('button', { name: 'Delete…' }).click()
+  await page.getByLabel('Discard authentic requests').check()
   await page.getByRole('button', { name: 'Delete', exact: true }).click()
   await page.getByRole('link', { name: 'orders' }).waitFor()
   assert.equal(await page.getByRole('link', { name: 'shop' }).count(), 0)

@@ -109,6 +109,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await page.getByText('they move house').waitFor()
   await lookAround(page, 'handler')
   await page.getByRole('button', { name: 'Delete…' }).click()
+  await page.getByLabel('Discard unfinished deliveries').check()
   await page.getByRole('button', { name: 'Delete', exact: true }).click()
   await page.getByRole('heading', { name: 'There are no handlers' }).waitFor()
 })

@@ -4,19 +4,30 @@ import { call } from './api'
 import { RemoveButton } from './lib/action-dialog'
 import { navigate } from './lib/router'
 
+const discardLabels = {
+  source: 'Discard authentic requests in its quarantine',
+  handler: 'Discard unfinished deliveries'
+}
+
 export function DeleteSection(p: { kind: 'source' | 'handler'; name: string; effect: string }): JSX.Element {
   const { kind, name, effect } = p
+  const remove = async (_: string, form: FormData) => {
+    const query = form.has('discard') ? { discard_unfinished: true } : undefined
+    await call('delete', `/${kind}s/{name}`, { path: { name }, query })
+    navigate(`/${kind}s`)
+  }
   return (
     <section class="delete">
       <p>
         <b>Delete this {kind}.</b> {effect}
       </p>
-      <RemoveButton
-        label="Delete"
-        title={`Delete the ${kind} ${name}?`}
-        onAct={() => call('delete', `/${kind}s/{name}`, { path: { name } }).then(() => navigate(`/${kind}s`))}
-      >
+      <RemoveButton label="Delete" title={`Delete the ${kind} ${name}?`} onAct={remove}>
         <p>{effect}</p>
+        <fieldset>
+          <label>
+            <input type="checkbox" name="discard" /> {discardLabels[kind]}
+          </label>
+        </fieldset>
       </RemoveButton>
     </section>
   )

@@ -164,7 +164,7 @@ func TestSecretsStayWhereTheyBelong(t *testing.T) {
 		operate(http.MethodGet, path, "")
 	}
 
-	operate(http.MethodDelete, "/api/v1/sources/shop", "") // the deleted source still names the header
+	operate(http.MethodDelete, "/api/v1/sources/shop?discard_unfinished=true", "") // it still names the header
 	operate(http.MethodGet, "/api/v1/messages/"+id, "")
 
 	// The errors for an unreachable database and for an invalid URL.

@@ -48,15 +48,15 @@ func TestApplyOfManyEntries(t *testing.T) {
 		const version = `SELECT version FROM snapshot_version`
 		before := w.Count(t, version)
 		began := time.Now()
-		applyText(t, team, exitDifferences, step.file, "--prune --dry-run")
+		applyText(t, team, exitDifferences, step.file, prune+" --dry-run")
 		planned := time.Now()
-		applyText(t, team, 0, step.file, "--prune")
+		applyText(t, team, 0, step.file, prune)
 		t.Logf("%s: the dry run took %v, and the apply %v", step.name, planned.Sub(began), time.Since(planned))
 		// Each update of the version in one transaction is slower than the one before.
 		if n := w.Count(t, version) - before; n != 2 {
 			t.Errorf("%s: the version rose by %d, want once for each table", step.name, n)
 		}
-		applyText(t, team, 0, step.file, "--prune", "no differences")
+		applyText(t, team, 0, step.file, prune, "no differences")
 		if n := w.Count(t, version) - before; n > 2 {
 			t.Errorf("%s: an apply without differences changed the version", step.name)
 		}
@@ -81,7 +81,8 @@ func TestDryRunLocksNothing(t *testing.T) {
 	file := rig.YAMLFile(t, "inboxd.yaml", shopAndBooksFile+
 		"  - {name: new, pull: true, sources: [new]}\n---\nsources: [{name: new, provider: none}]")
 	go func() {
-		status, _, _ := rig.Run(t, "apply", file, "--dry-run", "--prune", "--url", i.Admin, "--token", i.Token)
+		status, _, _ := rig.Run(t, "apply", file, "--dry-run", "--prune", "--owner", "inboxd",
+			"--url", i.Admin, "--token", i.Token)
 		done <- status
 	}()
 	rig.Eventually(t, "the dry run ends or waits", func() bool { return len(done) > 0 || w.Count(t, countLockWaits) > 0 })
@@ -217,7 +218,7 @@ func TestDryRunHidesWhetherAGuessIsRight(t *testing.T) {
 				applyText(t, i, 0, strings.ReplaceAll(c.guess, "KEY", right), "--dry-run", "no differences")
 				applyText(t, i, exitDifferences, strings.ReplaceAll(c.guess, "KEY", wrong), "--dry-run")
 			}
-			token, _ := i.Say(t, 0, "tokens", "create", "team", "--role", "admin", "--handler", "h")
+			token, _ := i.Say(t, 0, "tokens", "create", "team", "--role", "admin", "--handler", "h", "--source", "*")
 			team, note := *i, "doesn't compare"
 			team.Token = strings.TrimSpace(token)
 			if c.name == "queue" || c.name == "URL of an alert" {

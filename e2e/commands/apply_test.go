@@ -28,6 +28,9 @@ import (
 
 const exitDifferences = 6
 
+// prune has the flags that prune what was applied from a file inboxd.yaml without an owner.
+const prune = "--prune --owner inboxd"
+
 // applyText applies a text as inboxd.yaml. The output, without the file's folder, must contain each of the texts.
 func applyText(t *testing.T, i *rig.Instance, status int, file, flags string, texts ...string) string {
 	t.Helper()
@@ -142,7 +145,7 @@ func TestExportToEmptyInstallation(t *testing.T) {
 	if again := second.Command(t, 0, "export"); again != export {
 		t.Errorf("the second export differs:\n%s\nfrom the first:\n%s", again, export)
 	}
-	applyText(t, second, 0, export, "--prune", "no differences", "the source shop accepts no messages")
+	applyText(t, second, 0, export, prune, "no differences", "the source shop accepts no messages")
 
 	// Until its secret is entered, a source accepts nothing and a handler is sent nothing.
 	post := func(path string) int {
@@ -237,9 +240,9 @@ func TestApplyChangesAndPrunes(t *testing.T) {
 		"1 created, 0 changed, 0 deleted",
 		`Other owners keep theirs: 2 of "inboxd"`)
 	onlyShop, onlyBooks, _ := strings.Cut(shopAndBooksFile, "handlers:")
-	applyText(t, i, rig.ExitUsage, "handlers:"+onlyBooks, "--prune",
+	applyText(t, i, rig.ExitUsage, "handlers:"+onlyBooks, prune,
 		"inboxd.yaml:4: handler books: sources[0]: is the source shop")
-	applyText(t, i, rig.ExitUsage, "", "--prune", "the file is empty")
+	applyText(t, i, rig.ExitUsage, "", prune, "the file is empty")
 	applyText(t, i, rig.ExitUsage, "sources: [{name: other, provider: none, mock: true, secrets: ['***']}]", "",
 		"secrets must be omitted")
 	piped := exec.CommandContext(t.Context(), os.Args[0], "apply", "-", "--prune", "--api", i.Admin, "--token", i.Token)
@@ -249,13 +252,10 @@ func TestApplyChangesAndPrunes(t *testing.T) {
 		t.Errorf("apply - --prune without an owner: %v\n%s", err, out)
 	}
 	applyText(t, i, 0, onlyShop, "", "no differences", "The handler books was applied before and is no longer listed")
-	applyText(t, i, exitDifferences, onlyShop, "--prune --dry-run", "- handler books (discards 3 unfinished deliveries)")
-	status, output := rig.RunInTerminal(t, "n\n",
-		"apply", rig.YAMLFile(t, "inboxd.yaml", onlyShop), "--prune", "--url", i.Admin, "--token", i.Token)
-	if status != 1 || !strings.Contains(output, "Discard 3 unfinished deliveries?") {
-		t.Errorf("apply --prune in a terminal ended with %d:\n%s", status, output)
-	}
-	applyText(t, i, 0, onlyShop, "--prune", "1 deleted, 1 unchanged; 3 unfinished deliveries discarded")
+	const discard = prune + " --discard-unfinished"
+	applyText(t, i, rig.ExitConflict, onlyShop, prune, "The handler books has 3 unfinished deliveries")
+	applyText(t, i, exitDifferences, onlyShop, discard+" --dry-run", "- handler books (discards 3 unfinished deliveries)")
+	applyText(t, i, 0, onlyShop, discard, "1 deleted, 1 unchanged; 3 unfinished deliveries discarded")
 	i.Expect(t, rig.ExitNotFound, "handlers get books")
 	i.Expect(t, 0, "handlers get manual")
 	i.Expect(t, 0, "sources get other")
@@ -361,8 +361,8 @@ handlers: [{name: a-out, url: "http://127.0.0.1:9", sources: [a-in]}]`
 	applyText(t, &team, exitDifferences, fmt.Sprintf(queue, rig.NATSWithToken(t, "t0ken")), "--dry-run")
 
 	// Both files are named inboxd.yaml.
-	applyText(t, admin, 0, shopAndBooksFile, "--prune", " 0 deleted")
-	applyText(t, &team, 0, "sources: []", "--prune", " 2 deleted")
+	applyText(t, admin, 0, shopAndBooksFile, prune, " 0 deleted")
+	applyText(t, &team, 0, "sources: []", prune, " 2 deleted")
 
 	// A stored secret doesn't follow a change to another place, even for an admin.
 	const keyed = `handlers:
@@ -394,7 +394,7 @@ func TestConcurrentApplies(t *testing.T) {
 	w := rig.NewWorld(t)
 	var running sync.WaitGroup
 	for version, i := range []*rig.Instance{w.Start(t), w.Start(t)} {
-		file := "handlers:\n"
+		file := "owner: both\nhandlers:\n"
 		for n := range 10 {
 			file += fmt.Sprintf("- {name: both-%d, url: 'http://127.0.0.1:9', sources: ['*'], concurrency: %d}\n"+
 				"- {name: only-%[2]d-%[1]d, url: 'http://127.0.0.1:9', sources: ['*'], concurrency: %[2]d}\n", n, version+1)

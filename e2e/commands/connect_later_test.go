@@ -42,19 +42,17 @@ func safeguards(t *testing.T, i *rig.Instance) []client.Finding {
 
 func TestStartOver(t *testing.T) {
 	t.Parallel()
-	w, i := connected(t, "http://"+rig.FreeAddresses(t, 1)[0])
+	_, i := connected(t, "http://"+rig.FreeAddresses(t, 1)[0])
 	postEvents(t, i, appSecret, http.StatusOK, "a", "a", "a", "a", "a")
 	const replay = "replay --handler stripe --status DISCARDED --to-handler "
-	i.Expect(t, 0, "handlers delete stripe", "discarded: 5.", "don't delete their source", "inboxd "+replay+"NEW\n")
+	i.Expect(t, 0, "handlers delete stripe --discard-unfinished",
+		"discarded: 5.", "don't delete their source", "inboxd "+replay+"NEW\n")
 	app := rig.NewDownstream(t, nil)
 	second := rig.NewDownstream(t, nil)
 	i.Expect(t, rig.ExitConflict, "connect stripe --to "+app.URL, "To add a handler to the source")
 	i.Expect(t, 0, "connect stripe --source stripe --name app --to "+app.URL,
 		"Created the handler app", "order of arrival")
 	i.Expect(t, 0, "export", "ordering: key")
-	rig.Eventually(t, "the deliveries are discarded", func() bool {
-		return i.RunTask(t, "orphans") == nil && w.Count(t, `SELECT count(*) FROM delivery`) == 0
-	})
 	i.Expect(t, 0, replay+"app")
 	rig.Eventually(t, "the new handler gets them", func() bool { return app.Distinct() == 5 })
 

@@ -449,14 +449,15 @@ INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', ''
 		"handlers": [{"name": "applied", "url": "http://127.0.0.1:9", "sources": ["applied"]}]`
 	w.Must(t, 200, "ApplyConfiguration", "/apply", `{"owner": "test", "reason": "a test", `+entries+`}`)
 	w.Must(t, 200, "ExportConfiguration", "/export", "")
-	w.Must(t, 200, "ApplyConfiguration", "/apply", `{"owner": "test", "prune": true}`)
+	w.Must(t, 422, "ApplyConfiguration", "/apply", `{"owner": "test", "prune": true}`)
+	w.Must(t, 200, "ApplyConfiguration", "/apply", `{"owner": "test", "prune": true, "sources": []}`)
 
 	gapOperations(t, w, stripe)
 	tenantOperations(t, w)
 	refuseAll(t, w)
-	w.Must(t, 204, "DeleteHandler", "/handlers/pot", "")
+	w.Must(t, 204, "DeleteHandler", "/handlers/pot?discard_unfinished=true", "")
 	w.Must(t, 404, "DeleteHandler", "/handlers/pot", "")
-	w.Must(t, 204, "DeleteSource", "/sources/other", "")
+	w.Must(t, 204, "DeleteSource", "/sources/other?discard_unfinished=true", "")
 	w.Must(t, 404, "DeleteSource", "/sources/other", "")
 
 	for _, o := range w.Contract.Operations() {
@@ -465,7 +466,11 @@ INSERT INTO outbox_task (message_type, body, status, last_error) VALUES ('a', ''
 			want = append(want, http.StatusNotFound)
 		}
 		if o.Body || o.Query {
-			want = append(want, http.StatusBadRequest, http.StatusUnprocessableEntity)
+			want = append(want, http.StatusBadRequest)
+		}
+		hasOnlyBoolean := o.ID == "DeleteHandler" || o.ID == "DeleteSource" // no value of it is out of range
+		if (o.Body || o.Query) && !hasOnlyBoolean {
+			want = append(want, http.StatusUnprocessableEntity)
 		}
 		for _, status := range want {
 			matches := func(got int) bool { return got == status || (status == 200 && got/100 == 2) }

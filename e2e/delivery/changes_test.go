@@ -204,6 +204,7 @@ func TestARenamedHandlerIsReported(t *testing.T) {
 	a.apply(t, "shop", "books", "", "arrives twice, because the handler app")
 	a.FindingWith(t, "sent_twice", "the handlers books and app")
 	a.Expect(t, 0, "handlers get books", "Messages arrive twice")
+	a.awaitFinished(t)
 	a.apply(t, "shop", "books", " --prune")
 	a.AwaitNoFinding(t, "sent_twice")
 }

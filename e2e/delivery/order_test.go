@@ -200,7 +200,7 @@ func TestDeletedHandler(t *testing.T) {
 	rig.RegisterOrders(t, i)
 	rig.RegisterHandler(t, i, "books", rig.NewDownstream(t, nil).URL, map[string]any{"ordering": "key", "paused": true})
 	rig.PostOrders(t, func() string { return i.Public }, []string{"A", "B"}, 3)
-	i.Command(t, 0, "handlers", "delete", "books")
+	i.Command(t, 0, "handlers", "delete", "books", "--discard-unfinished")
 	rig.Eventually(t, "all is DISCARDED", func() bool {
 		return w.Count(t, `SELECT count(*) FROM outcome WHERE result = 'DISCARDED'`) == 6
 	})

@@ -249,7 +249,7 @@ func TestPullTokens(t *testing.T) {
 		t.Errorf("a poll that got another team's message = %d, want 403", status)
 	}
 
-	w.Command(t, 0, "handlers", "delete", "worker")
+	w.Command(t, 0, "handlers", "delete", "worker", "--discard-unfinished")
 	w.Command(t, 0, "handlers", "create", "worker", "--pull", "--source", "shop")
 	if status, err := limited.Call(t.Context(), http.MethodPost, "/handlers/worker/pull", nil, nil); status != 401 {
 		t.Errorf("a poll with the token of a deleted handler = %d, %v; want 401", status, err)

@@ -71,7 +71,7 @@ CREATE TRIGGER see AFTER INSERT ON inbox_key EXECUTE FUNCTION see()`)
 			_, errLook := db.Condition(t.Context())
 			_, errLead := db.Lead(t.Context(), "test", time.Minute)
 			_, errInsert := db.Insert(t.Context(), version, []inbox.Message{{SourceID: 1, MessageID: "Grüße"}})
-			errDelete := db.DeleteSource(t.Context(), inbox.Actor{Name: "test"}, "shop")
+			errDelete := db.DeleteSource(t.Context(), inbox.Actor{Name: "test"}, "shop", true)
 			if err := errors.Join(errLook, errLead, errInsert, errDelete, db.Vacuum(t.Context(), "lane")); err != nil {
 				t.Fatal(err)
 			}

@@ -106,7 +106,7 @@ func (s *shop) failAfterAHistory() {
 
 func handlerIsCreatedAgain(s *shop) {
 	s.failAfterAHistory()
-	s.run("handlers delete NAME")
+	s.run("handlers delete NAME --discard-unfinished")
 	s.down.Store(false)
 	s.run("handlers create NAME --source NAME --to " + s.app)
 }
@@ -116,7 +116,7 @@ func handlerIsReplaced(s *shop) {
 
 	// The story's placeholder NEW stands for this handler.
 	s.in.Command(s.T, 0, "connect", "stripe", "--source", s.name, "--name", s.newHandler(), "--to", s.app+"/new")
-	s.run("handlers delete NAME")
+	s.run("handlers delete NAME --discard-unfinished")
 	s.down.Store(false)
 }
 

@@ -158,7 +158,7 @@ func (s *shop) fillAndDrain(vendor *eventstest.Fake) {
 	s.run("handlers change deleted --delay 1h --tenant-rate 10000")
 	s.run("sources index stripe")
 	s.runTasks()
-	s.run("handlers delete deleted")
+	s.run("handlers delete deleted --discard-unfinished")
 	s.runTasks()
 	s.rejects.Store(false)
 	s.run("deliveries retry --all")

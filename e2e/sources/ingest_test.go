@@ -647,6 +647,6 @@ func TestChangesAreEffectiveEverywhere(t *testing.T) {
 	rig.Eventually(t, "a disabled source", func() bool { return status("m4") == http.StatusNotFound })
 	one.Call(t, http.MethodPatch, "/sources/shop", map[string]any{"enabled": true}, nil)
 	rig.Eventually(t, "an enabled source", func() bool { return status("m5") == http.StatusOK })
-	one.Call(t, http.MethodDelete, "/sources/shop", nil, nil)
+	one.Call(t, http.MethodDelete, "/sources/shop?discard_unfinished=true", nil, nil)
 	rig.Eventually(t, "a deleted source", func() bool { return status("m6") == http.StatusNotFound })
 }

@@ -102,7 +102,7 @@ func TestUpgradeSchema48(t *testing.T) {
 
 	// The owner's next apply prunes its own handler, and no other.
 	file := rig.TempFile(t, "handlers: [{name: books, url: '"+others.URL+"/books', sources: [shop], ordering: key}]")
-	i.Expect(t, 0, "apply --owner finance --prune "+file, "handler tax", "1 deleted")
+	i.Expect(t, 0, "apply --owner finance --prune --discard-unfinished "+file, "handler tax", "1 deleted")
 	if err := i.Stop(); err != nil {
 		t.Fatal(err)
 	}

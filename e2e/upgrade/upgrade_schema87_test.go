@@ -61,7 +61,7 @@ func TestUpgradeSchema87(t *testing.T) {
 		"bus": "sqs://local/000000000000/orders.fifo", "keyed": "http://127.0.0.1:29001/keyed?token=***",
 	} {
 		ada.Expect(t, 0, "inboxd handlers get --json "+handler, `"url": "`+to)
-		ada.Expect(t, 0, "inboxd handlers delete "+handler)
+		ada.Expect(t, 0, "inboxd handlers delete --discard-unfinished "+handler)
 	}
 	for _, handler := range []string{"shops", "stripe", "revenuecat"} {
 		ada.Expect(t, 0, "inboxd handlers resume "+handler)

@@ -43,11 +43,7 @@ export function SettingsTab({ handler: h, stats: s, me, done }: Props): JSX.Elem
           kind="handler"
           name={name}
           effect={
-            (s === undefined
-              ? 'Its unfinished deliveries are discarded. '
-              : backlog(s).count === 0
-                ? ''
-                : `Its backlog of ${count(backlog(s))} is discarded. `) +
+            (s === undefined || backlog(s).count === 0 ? '' : `It has a backlog of ${count(backlog(s))}. `) +
             'Discarded messages are kept for at least a week. ' +
             'You can replay them to another handler while their source exists.'
           }

@@ -186,7 +186,8 @@ func prune(ctx context.Context, s *scenario) func() {
 	subject := judge.Subject{Handler: s.name + "-applied"}
 	s.subjects = append(s.subjects, subject)
 	apply := func(handlers string) {
-		_, err := s.in.inboxd(ctx, "handlers: ["+handlers+"]", "apply", "-", "--prune", "--owner", s.name)
+		_, err := s.in.inboxd(ctx, "handlers: ["+handlers+"]",
+			"apply", "-", "--prune", "--discard-unfinished", "--owner", s.name)
 		s.must(err)
 	}
 	apply(fmt.Sprintf("{name: %s, pull: true, sources: [%s], paused: true}", subject.Handler, s.name))

@@ -26,9 +26,11 @@ type Command struct {
 	File        string  `short:"f" placeholder:"FILE" help:"The same as the argument FILE."`
 	DryRun      bool    `help:"Show the differences and change nothing. The exit status is 6 if there are any."`
 	Prune       bool    `help:"Delete the sources and handlers that the same owner applied before and no longer lists."`
-	Owner       string  `placeholder:"NAME" help:"Owner of the entries, for --prune. The default is the field owner, or else the name of the file or folder."`
+	Owner       string  `placeholder:"NAME" help:"Owner of the entries. --prune needs it, or the field owner in the file."`
 	Reason      *string `placeholder:"TEXT" help:"The reason for the audit log, such as a commit's hash."`
 	ShowSecrets bool    `help:"Print the signing secrets that are generated for new handlers."`
+
+	DiscardUnfinished bool `help:"With --prune, also delete a handler that has a backlog, and a source whose quarantine has authentic requests."`
 }
 
 // Validate requires exactly one file. kong would keep only the last -f, and --prune would delete what the others list.
@@ -44,6 +46,8 @@ func (cmd *Command) Validate(k *kong.Context) error {
 		return errors.New("missing FILE")
 	case files > 1:
 		return errors.New("give only one FILE. To apply several, put them into a folder")
+	case cmd.DiscardUnfinished && !cmd.Prune:
+		return errors.New("--discard-unfinished is allowed only with --prune")
 	}
 	return nil
 }
@@ -54,20 +58,20 @@ func (cmd *Command) Run(ctx context.Context, c *cli.IO) error {
 	if err != nil {
 		return err
 	}
+	if cmd.Prune && !file.hasChosenOwner {
+		return cli.UsageError{Err: errors.New("--prune needs an owner, or it could delete the entries of another " +
+			"file with the same name. Choose a name that no other file uses, and add the field owner to the file, " +
+			"or give --owner NAME")}
+	}
 	api, err := cmd.Connect()
 	if err != nil {
 		return err
 	}
-	if cmd.Prune && file.request.Owner == stdinOwner {
-		fmt.Fprintln(c.Err, "inboxd: --prune needs an owner for standard input, or it would delete the entries of "+
-			"other piped files: give --owner NAME")
-		return cli.ExitError(cli.ExitUsage)
-	}
 	file.request.DryRun = &cmd.DryRun
 	file.request.Prune = &cmd.Prune
 	file.request.Reason = cmd.Reason
-	if err := cmd.confirmDiscards(ctx, c, api, *file); err != nil {
-		return err
+	if cmd.DiscardUnfinished {
+		file.request.DiscardUnfinished = new(true)
 	}
 	applied, err := file.send(ctx, api)
 	if err != nil {
@@ -95,32 +99,6 @@ func (cmd *Command) Run(ctx context.Context, c *cli.IO) error {
 		return cli.ExitError(cli.ExitDifferences)
 	}
 	return err
-}
-
-// confirmDiscards asks a user at a terminal before --prune discards deliveries. Scripts are never asked.
-func (cmd *Command) confirmDiscards(
-	ctx context.Context, c *cli.IO, api *client.Client, file configuration,
-) error {
-	if c.Keyboard == nil {
-		c.Keyboard = cli.Keyboard(c.Out, c.Err)
-	}
-	if !cmd.Prune || cmd.DryRun || cmd.JSON || c.Keyboard == nil {
-		return nil
-	}
-	file.request.DryRun = new(true)
-	plan, err := file.send(ctx, api)
-	if err != nil || discardedBy(plan) == 0 {
-		return err
-	}
-	for _, change := range plan.Changes {
-		if change.Action == client.AppliedDelete {
-			writeChange(c.Err, change)
-		}
-	}
-	if !c.Confirm(ctx, "Discard "+deliveriesText(discardedBy(plan))+"?") {
-		return errors.New("cancelled; nothing was changed")
-	}
-	return nil
 }
 
 // send applies the configuration through the API.

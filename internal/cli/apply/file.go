@@ -27,6 +27,8 @@ type configuration struct {
 	path     string
 	document *configfile.Document
 	request  client.ApplyRequest
+
+	hasChosenOwner bool // the owner is from the file's field or from --owner
 }
 
 // fileError lists the mistakes in a configuration. The exit status is that of the refusal that it wraps.
@@ -75,6 +77,8 @@ func readConfiguration(path, owner string) (*configuration, error) {
 			refuse(name, "is not a known field. A file has "+strings.Join(fileFields, ", "))
 		case !isList:
 			refuse(name, `must be a list. Begin each entry with "- name: NAME"`)
+		default:
+			*lists[name] = []json.RawMessage{} // the API tells an empty list from none
 		}
 		for _, item := range items {
 			if list := lists[name]; list != nil {
@@ -89,17 +93,16 @@ func readConfiguration(path, owner string) (*configuration, error) {
 	if document.Fields["sources"] == nil && document.Fields["handlers"] == nil {
 		return nil, &fileError{[]string{path + ": there is neither sources nor handlers"}, refusal}
 	}
+	f.hasChosenOwner = owner != "" || f.request.Owner != ""
 	f.request.Owner = cmp.Or(owner, f.request.Owner, defaultOwner(path))
 	return f, nil
 }
 
-// stdinOwner is shared by all files that are piped without an owner, so it can't be pruned.
-const stdinOwner = "stdin"
-
-// defaultOwner is the same wherever a repository is checked out or a file is mounted.
+// defaultOwner is the same wherever a repository is checked out or a file is mounted. Other repositories may have a
+// file of the same name, so it is not enough for --prune.
 func defaultOwner(path string) string {
 	if path == "-" {
-		return stdinOwner
+		return "stdin"
 	}
 	if absolute, err := filepath.Abs(path); err == nil {
 		path = absolute

@@ -63,7 +63,7 @@ var examples = map[string][]string{
 		`inboxd handlers try --source shop --transform '{"order": body.data.object.id}'`,
 	},
 
-	"apply":  {"inboxd apply inboxd.yaml --dry-run", "inboxd apply -f config/ --prune --reason 'commit 8f14e45'"},
+	"apply":  {"inboxd apply inboxd.yaml --dry-run", "inboxd apply -f config/ --prune --owner shop --reason 8f14e45"},
 	"export": {"inboxd export"},
 	"schema": {"inboxd schema", "inboxd schema outbox", "inboxd schema receiver --mysql"},
 

@@ -94,7 +94,7 @@ WHERE id = $1`, h.id, modelMaxRetries, h.ordered, h.blocks, h.delayed, h.latestO
 CREATE FUNCTION crash() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'a crash'; END $$;
 CREATE CONSTRAINT TRIGGER crash AFTER INSERT ON inbox_key DEFERRABLE INITIALLY DEFERRED
 FOR EACH ROW WHEN (NEW.message_id = 'crash') EXECUTE FUNCTION crash()`)
-	if err := db.DeleteHandler(t.Context(), modelOperator, "books"); err != nil {
+	if err := db.DeleteHandler(t.Context(), modelOperator, "books", true); err != nil {
 		t.Fatal(err)
 	}
 	snapshots := db.Snapshots()

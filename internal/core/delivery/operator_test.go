@@ -72,7 +72,7 @@ func TestOperatorTransitions(t *testing.T) {
 		},
 		{
 			"retry: at a deleted handler", func(t *testing.T, f *fixture, c inbox.Claim) error {
-				if err := f.DeleteHandler(t.Context(), storetest.Operator, "books"); err != nil {
+				if err := f.DeleteHandler(t.Context(), storetest.Operator, "books", true); err != nil {
 					return err
 				}
 				_, err := f.Retry(t.Context(), storetest.Operator, c.DeliveryID, c.ClaimSeq)
@@ -210,7 +210,7 @@ func TestOperatorTransitions(t *testing.T) {
 					inbox.Done); err != nil {
 					return err
 				}
-				if err := f.DeleteHandler(t.Context(), storetest.Operator, "books"); err != nil {
+				if err := f.DeleteHandler(t.Context(), storetest.Operator, "books", true); err != nil {
 					return err
 				}
 				_, err := f.Replay(t.Context(), storetest.Operator, c.Message, nil)

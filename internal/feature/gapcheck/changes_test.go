@@ -180,7 +180,7 @@ func TestLastSourceDeleted(t *testing.T) {
 	w.start(inbox.GapCheck{})
 	w.eventually("the check runs", blocked.Load)
 
-	check(t, w.db.DeleteSource(t.Context(), operator, "shop"))
+	check(t, w.db.DeleteSource(t.Context(), operator, "shop", true))
 	check(t, w.snapshots.Refresh(t.Context()))
 	w.eventually("the source's rows are deleted", func() bool {
 		var left bool

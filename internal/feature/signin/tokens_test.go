@@ -84,7 +84,7 @@ func TestReach(t *testing.T) {
 	f := storetest.New(t)
 	other := f.AddHandler(t, "other")
 	gone := f.AddHandler(t, "books-old")
-	if err := f.DeleteHandler(t.Context(), storetest.Operator, "books-old"); err != nil {
+	if err := f.DeleteHandler(t.Context(), storetest.Operator, "books-old", true); err != nil {
 		t.Fatal(err)
 	}
 	for _, test := range []struct {

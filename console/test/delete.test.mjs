@@ -1,0 +1,27 @@
+// Deleting a handler that has a backlog.
+import assert from 'node:assert/strict'
+import { lookAround, open, start } from './inboxd.mjs'
+import { post, shop } from './shop.mjs'
+import { test } from './suite.mjs'
+
+test('a backlog is discarded only if the admin says so', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  await inboxd.call('POST', '/handlers', { name: 'books', url: 'http://127.0.0.1:1', sources: ['shop'], paused: true })
+  await post(inboxd, { id: 'a', type: 'order.paid' })
+  const page = await open(t, inboxd, {
+    token: await inboxd.token('admin'),
+    at: '/handlers/books?tab=settings',
+    allow: /status of (404|409)/
+  })
+
+  await page.getByRole('button', { name: 'Delete…' }).click()
+  await page.getByRole('button', { name: 'Delete', exact: true }).click()
+  await page.getByText('The handler books has 1 unfinished delivery').waitFor()
+  await lookAround(page, 'handler-delete')
+  assert.equal((await inboxd.call('GET', '/handlers')).items.length, 1)
+
+  await page.getByLabel('Discard unfinished deliveries').check()
+  await page.getByRole('button', { name: 'Delete', exact: true }).click()
+  await page.getByRole('heading', { name: 'There are no handlers' }).waitFor()
+})

@@ -1,0 +1,70 @@
+package delivery_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/storetest"
+)
+
+func TestOnlyABacklogPreventsADeletion(t *testing.T) {
+	t.Parallel()
+	const (
+		pause  = `UPDATE handler SET paused = true`
+		wait   = `UPDATE delivery SET received_at = now() - interval '1 min'`
+		delay  = `UPDATE delivery SET not_before = now() + interval '1 hour'`
+		retry  = `UPDATE delivery SET retry_count = 1`
+		expire = `UPDATE delivery SET lease_until = now() - interval '1 s'`
+	)
+	for name, test := range map[string]struct {
+		accepted, inFlight, queued int
+		then                       string
+		refused                    bool
+	}{
+		"idle":                           {},
+		"first attempts in flight":       {inFlight: 3},
+		"slow first attempts":            {inFlight: 3, then: wait},
+		"paused, with attempts":          {inFlight: 3, then: pause},
+		"busy":                           {accepted: 5, inFlight: 3, queued: 5},
+		"hanging":                        {inFlight: 3, queued: 1, refused: true},
+		"more queued than just accepted": {accepted: 5, queued: 6, refused: true},
+		"a burst":                        {accepted: 120, queued: 101, refused: true},
+		"just paused":                    {accepted: 5, queued: 1, then: pause, refused: true},
+		"waiting for a minute":           {accepted: 5, queued: 1, then: wait, refused: true},
+		"delayed":                        {accepted: 5, queued: 1, then: delay, refused: true},
+		"a retry in flight":              {accepted: 5, inFlight: 1, then: retry, refused: true},
+		"an expired lease":               {accepted: 5, inFlight: 1, then: expire, refused: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := storetest.New(t)
+			for n := range test.accepted + test.inFlight + test.queued {
+				f.MustInsert(t, f.NewMessage(fmt.Sprint(n)))
+			}
+			if test.accepted > 0 {
+				f.MustRecord(t, storetest.DoneAll(f.MustClaim(t, test.accepted))...)
+			}
+			if test.inFlight > 0 {
+				f.MustClaim(t, test.inFlight)
+			}
+
+			// These times stay recent, however slow the test is.
+			f.Exec(t, `UPDATE delivery SET received_at = now() + interval '1 hour'`)
+			f.Exec(t, `UPDATE delivery SET lease_until = now() + interval '1 hour' WHERE status = 'PROCESSING'`)
+			f.Exec(t, `SELECT make_partition('outcome', ((now() + interval '1 hour') AT TIME ZONE 'UTC')::date)`)
+			f.Exec(t, `UPDATE outcome SET finished_at = now() + interval '1 hour'`)
+			if test.then != "" {
+				f.Exec(t, test.then)
+			}
+
+			err := f.DeleteHandler(t.Context(), storetest.Operator, "books", false)
+			if test.refused && !errors.Is(err, inbox.ErrConflict) {
+				t.Errorf("DeleteHandler = %v, want ErrConflict", err)
+			} else if !test.refused && err != nil {
+				t.Errorf("DeleteHandler = %v, want nil", err)
+			}
+		})
+	}
+}

@@ -1,0 +1,64 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/delivery"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/feature/quarantine"
+)
+
+// This file decides whether a source or handler may be deleted. A deletion and its dry run both ask it.
+
+const howToDiscard = "add --discard-unfinished (in the API, discard_unfinished)."
+
+// checkHandlerDeletion returns a ConflictError if the deletion would discard a backlog, unless discard allows that.
+func checkHandlerDeletion(ctx context.Context, conn pg.Conn, by inbox.Actor, h *inbox.Handler, discard bool) error {
+	if err := checkDeliveriesInReach(ctx, conn, by, h.ID); err != nil || discard {
+		return err
+	}
+
+	unfinished, err := delivery.CountUnfinished(ctx, conn, h.ID)
+	if err != nil {
+		return fmt.Errorf("count unfinished deliveries: %w", pg.MapError(err))
+	}
+	if !unfinished.IsBacklog(h.Paused) {
+		return nil
+	}
+
+	return &inbox.ConflictError{Detail: fmt.Sprintf(
+		"The handler %s has %s. Let it finish them, or discard them: %s",
+		h.Name, counted(unfinished.Total, "unfinished delivery", "unfinished deliveries"), howToDiscard)}
+}
+
+// checkSourceDeletion returns a ConflictError if the source's quarantine has authentic requests, unless discard allows
+// that. Without the source's secrets and settings, they can never become messages.
+func checkSourceDeletion(ctx context.Context, conn pg.Conn, s *inbox.Source, discard bool) error {
+	if discard {
+		return nil
+	}
+
+	n, err := quarantine.CountAuthentic(ctx, conn, s.ID)
+	if err != nil || n == 0 {
+		return err
+	}
+
+	return &inbox.ConflictError{Detail: fmt.Sprintf(
+		"The source %s has %s in its quarantine, which could never be delivered after a deletion. "+
+			"Accept or delete them first (inboxd quarantine list --source %[1]s), or give them up: %[3]s",
+		s.Name, counted(inbox.Count{N: n}, "authentic request", "authentic requests"), howToDiscard)}
+}
+
+func counted(c inbox.Count, one, many string) string {
+	number := strconv.FormatInt(c.N, 10)
+	switch {
+	case c.AtLeast:
+		return "at least " + number + " " + many
+	case c.N == 1:
+		return number + " " + one
+	}
+	return number + " " + many
+}
