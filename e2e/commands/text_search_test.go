@@ -61,7 +61,8 @@ func TestTextInEncodedBodies(t *testing.T) {
 	i.Expect(t, 0, "messages list --source shop --text müller", report, "message 9 has damaged or incomplete gzip")
 	const erase = "messages erase --source shop --text müller "
 	i.Expect(t, 0, erase+"--dry-run", "Would erase 7 messages", report, "message 1 is binary")
-	i.Expect(t, 0, erase+"--reason 4711", report, "message 1 is binary")
+	i.Expect(t, 1, erase+"--reason 4711", report, "message 1 is binary")
+	i.Expect(t, 1, "erasures get 1 --wait", report)
 	if n := w.Count(t, `SELECT count(*) FROM erased_message`); n != 7 {
 		t.Errorf("%d messages are erased, want 7", n)
 	}

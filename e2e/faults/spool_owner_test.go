@@ -176,7 +176,7 @@ func TestSpoolIsNotForgotten(t *testing.T) {
 	without := w.Start(t)
 	id := string(rig.ReadFile(t, w.folder+"/id"))
 	rig.WantTexts(t, "the finding", fmt.Sprint(without.Finding(t, "spool_unwatched")), w.folder, "spool dismiss '"+id)
-	without.Expect(t, 0, "messages erase --text grace@example.org --reason ticket --yes", "still in the spool")
+	without.Expect(t, 1, "messages erase --text grace@example.org --reason ticket --yes", "still in the spool")
 	rig.Local(t, 1, "spool", "dismiss", "unknown", "--database-url", w.URL)
 	rig.Local(t, 0, "spool", "dismiss", id, "--database-url", w.URL)
 	without.AwaitNoFinding(t, "spool_unwatched")

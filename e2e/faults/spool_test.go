@@ -259,7 +259,7 @@ func TestSpoolHoldsForAnOperator(t *testing.T) {
 	if out := w.spoolCommand(t, 0, "show --source rotated"); !strings.Contains(out, `"message_id":"of-rotated"`) {
 		t.Errorf("show prints %s", out)
 	}
-	i.Expect(t, 0, "messages erase --text grace@example.org --reason ticket --yes", "3 bodies", "still in the spool")
+	i.Expect(t, 1, "messages erase --text grace@example.org --reason ticket --yes", "3 bodies", "still in the spool")
 
 	// After a rotation, only the new key is left.
 	key, err := seal.NewKey("new")

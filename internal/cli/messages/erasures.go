@@ -36,7 +36,7 @@ func (cmd *erasuresList) Run(ctx context.Context, c *cli.IO, api *client.Client)
 type erasuresGet struct {
 	cli.RemoteFlags
 	ID   string `arg:"" help:"Number of the erasure, as inboxd erasures list shows it."`
-	Wait bool   `help:"Wait for the erasure to end. Exits with status 1 unless it has erased all matching messages."`
+	Wait bool   `help:"Wait for the erasure to end. Exits with status 1 unless it has searched all bodies and erased all matching messages."`
 }
 
 func (cmd *erasuresGet) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
@@ -64,7 +64,8 @@ func (cmd *erasuresCancel) Run(ctx context.Context, c *cli.IO, api *client.Clien
 	return showErasure(c, cmd.PrintFlags, erasure)
 }
 
-// awaitErasure waits for an erasure to end, and prints it. It fails unless all matching messages were erased.
+// awaitErasure waits for an erasure to end, and prints it. It fails unless all matching messages were erased. A body
+// that couldn't be searched may match too.
 func awaitErasure(ctx context.Context, c *cli.IO, f *cli.RemoteFlags, api *client.Client, id string) error {
 	var e client.Erasure
 	err := follow(ctx, c, 0, func() (progress string, done bool, err error) {
@@ -83,7 +84,8 @@ func awaitErasure(ctx context.Context, c *cli.IO, f *cli.RemoteFlags, api *clien
 	if err := showErasure(c, f.PrintFlags, e); err != nil {
 		return err
 	}
-	if e.Status != client.JobDone || e.Left > 0 {
+	hasUnsearched := e.Unsearched != nil && *e.Unsearched > 0
+	if e.Status != client.JobDone || e.Left > 0 || hasUnsearched {
 		return cli.ExitError(1)
 	}
 	return nil
