@@ -60,3 +60,20 @@ func TestCursor(t *testing.T) {
 		t.Errorf("next look from %v, want −∞ again", bound)
 	}
 }
+
+// An outbox's store scans from before the bound when a slow transaction has ended. If that happens during a backlog,
+// no later scan may pass the rest of that transaction's rows.
+func TestCursorFollowsRowsBeforeItsBound(t *testing.T) {
+	at := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	var c cursor
+	c.next(at)
+	c.claimed(claimsDue(at, at), 2, at, at)
+
+	slow := at.Add(-time.Minute)
+	c.next(at)
+	c.claimed(claimsDue(slow, slow), 2, at, at)
+
+	if bound := c.next(at.Add(earliestEvery)); bound.After(slow) {
+		t.Errorf("the next scan starts at %v, want it to include the rows at %v", bound, slow)
+	}
+}

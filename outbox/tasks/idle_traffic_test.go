@@ -6,7 +6,6 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/testing/traffictest"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 // TestEmptyOutboxIsReadSparingly: the relay claims four times a second, so each byte of an empty claim costs the
@@ -14,7 +13,7 @@ import (
 // running transactions.
 func TestEmptyOutboxIsReadSparingly(t *testing.T) {
 	t.Parallel()
-	s := openService(t, pgtest.Cluster(t, map[string]string{"autovacuum": "off"}).URL(""))
+	s := quietService(t)
 	meter := traffictest.New(t, s.url)
 	s.url = meter.URL
 	r := s.relay(t, "one").lead(t)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -19,21 +20,23 @@ import (
 // A row from a slow transaction may already be older than the bound when it becomes visible. So the statement receives
 // the transactions that were running at the previous poll, each with its earliest possible write time. If one of them
 // has ended, the scan starts at that time. Thus no row is missed, and no row that was written after the slow commit
-// overtakes it. The relay never waits for a slow transaction, but each claim transfers a list of transactions.
+// overtakes it. The relay never waits for a slow transaction, but each claim transfers a list of transactions. One of
+// the unlisted transactions has ended if the snapshot's xmax has passed the first of them (see postgres_poll.go).
 //
 // Ordered tasks are claimed only by the leader, only if its lease outlasts the claims, and only if no new row needs
-// repair (see postgres_repair.go).
+// repair (see postgres_repair.go). If the lease forbids the scan, the list of transactions is NULL.
 //
 // PostgreSQL describes each column in each result, even if no task is due. So a task's fields share one column.
 // Its counts get the schema's defaults if the service's table allows NULL there.
 const claimReady = `
 WITH running AS MATERIALIZED (
     SELECT *
-    FROM unnest(@running_tracks::bigint[], @running::text[], @running_since::timestamptz[], @running_ids::bigint[])
-         AS r (track, xid, since, id)
-    WHERE pg_visible_in_snapshot(r.xid::xid8, pg_current_snapshot())
+    FROM unnest(@running_tracks::bigint[], @running::text[]::xid8[], @listed::boolean[], @running_since::timestamptz[],
+                @running_ids::bigint[]) AS r (track, xid, listed, since, id)
+    WHERE CASE WHEN listed THEN pg_visible_in_snapshot(xid, pg_current_snapshot()) ELSE xid < ` + xmax + ` END
 ), fresh AS MATERIALIZED (
-    SELECT behind.id AS behind, t.*
+    SELECT behind.id AS behind, t.*, @lease::interval IS NULL
+           OR EXISTS (SELECT FROM outbox_relay WHERE owner = @owner AND expires_at >= now() + @lease) AS may
     FROM (SELECT least(@seen::bigint, min(id)) AS id FROM running WHERE track = @ordered) AS behind
     CROSS JOIN LATERAL (
         SELECT coalesce(bool_or(odd) OR count(*) = @page, false) AS odd, max(id) AS last
@@ -42,10 +45,7 @@ WITH running AS MATERIALIZED (
     ) AS t
 ), track AS MATERIALIZED (
     SELECT w.track, w.lease,
-           CASE WHEN w.track <> @ordered
-                     OR EXISTS (SELECT FROM outbox_relay WHERE owner = @owner AND expires_at >= now() + w.lease)
-                        AND NOT (SELECT odd FROM fresh)
-                THEN w.free ELSE 0 END AS free,
+           CASE WHEN w.track <> @ordered OR (SELECT may AND NOT odd FROM fresh) THEN w.free ELSE 0 END AS free,
            -- A bound in the future means that the clock was set back.
            CASE WHEN w.bound > now() THEN '-infinity'
                 ELSE least(w.bound, (SELECT min(r.since) FROM running AS r WHERE r.track = w.track)) END AS bound
@@ -68,7 +68,7 @@ WITH running AS MATERIALIZED (
     FROM ready AS r WHERE t.id = ANY (ARRAY [r.id])
     RETURNING t.id, r.track, t.created_at, t.next_retry_time, t.retry_count, t.max_retry_count
 )
-SELECT now(), ARRAY (SELECT x::text FROM pg_snapshot_xip(pg_current_snapshot()) AS x),
+SELECT now(), CASE WHEN f.may THEN ` + runningTransactions + ` END AS xids,
        CASE WHEN f.odd THEN f.behind END, f.last,
        CASE WHEN c.id IS NOT NULL THEN ROW (
            c.id::bigint, c.track, ` + clampTime + `c.created_at)), ` + clampTime + `c.next_retry_time)),
@@ -108,51 +108,6 @@ var claimSettings = pg.Evaluate(pgSettings + `,
        set_config('enable_bitmapscan', 'off', true),
        set_config('synchronous_commit', coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'on'), true)`)
 
-// pollState is what the store remembers from the last poll of a track.
-type pollState struct {
-	at      pgtype.Timestamptz    // the database's time; −∞ before the first poll
-	seen    int64                 // the highest id of the ordered tasks that was checked
-	running map[string]writeBound // the transactions that were running
-	again   bool                  // rows were returned to their old positions, so ignore the lower bound
-}
-
-// writeBound is the earliest time and id that a running transaction can have written.
-type writeBound struct {
-	at pgtype.Timestamptz
-	id int64
-}
-
-// beginSlack allows for the time between an INSERT reading the clock and its transaction getting an id.
-const beginSlack = time.Second
-
-// done records the transactions that were running during a poll, and the highest task id that the poll checked.
-func (l *pollState) done(at time.Time, running []string, seen int64) {
-	now := make(map[string]writeBound, len(running))
-	for _, xid := range running {
-		from, known := l.running[xid]
-		if !known {
-			from = writeBound{l.at, l.seen}
-		}
-		now[xid] = from
-	}
-	before := l.at.Time
-	l.running = now
-	l.at = timestamp(at.Add(-beginSlack))
-	l.seen = seen
-	if at.Before(before) {
-		// The clock was set back, so the rows written in the meantime have times in the future.
-		l.at = timestamp(time.Time{})
-		l.seen = firstID
-	}
-}
-
-func timestamp(t time.Time) pgtype.Timestamptz {
-	if t.IsZero() {
-		return pgtype.Timestamptz{InfinityModifier: pgtype.NegativeInfinity, Valid: true}
-	}
-	return pgtype.Timestamptz{Time: t, Valid: true}
-}
-
 // Claim implements Store.
 func (s *pgStore) Claim(
 	ctx context.Context, owner string, token inbox.Token, wants []inbox.Want,
@@ -187,7 +142,8 @@ func (s *pgStore) claim(
 		bounds, runningSince              []pgtype.Timestamptz
 		leases                            []time.Duration
 		running                           []string
-		ordered                           bool
+		listed                            []bool
+		orderedLease                      *time.Duration // nil unless ordered tasks are wanted
 	)
 	for _, w := range wants {
 		l := s.pollState(w.HandlerID)
@@ -195,20 +151,24 @@ func (s *pgStore) claim(
 		if l.again {
 			bound = timestamp(time.Time{})
 		}
-		ordered = ordered || w.HandlerID == inbox.OrderedTasks
+		if w.HandlerID == inbox.OrderedTasks {
+			orderedLease = &w.Lease
+		}
 		tracks = append(tracks, w.HandlerID)
 		free = append(free, int32(w.Free))
 		bounds = append(bounds, bound)
 		leases = append(leases, w.Lease)
-		for xid, since := range l.running {
+		for r, since := range l.running {
 			runningTracks = append(runningTracks, w.HandlerID)
-			running = append(running, xid)
+			running = append(running, strconv.FormatInt(r.first, 10))
+			listed = append(listed, r.unlisted == 0)
 			runningSince = append(runningSince, since.at)
 			runningIDs = append(runningIDs, since.id)
 		}
 	}
 	var (
-		behind *int64 // set if a task after that id needs repair
+		xids   []string // nil if the lease has forbidden the scan
+		behind *int64   // set if a task after that id needs repair
 		last   *int64
 		task   = claimedTask{Claim: inbox.Claim{SourceID: s.sourceID, Token: token}}
 	)
@@ -223,16 +183,27 @@ func (s *pgStore) claim(
 	batch := newBatch(claimSettings)
 	batch.Queue(s.names.Replace(claimReady), pgx.StrictNamedArgs{
 		"tracks": tracks, "free": free, "bounds": bounds, "leases": leases,
-		"token": uuid(token), "owner": owner, "ordered": inbox.OrderedTasks,
-		"running_tracks": runningTracks, "running": running, "running_since": runningSince, "running_ids": runningIDs,
-		"examine": ordered && upto == nil, "seen": seen, "looked": known.at, "page": repairPageSize, "upto": upto,
+		"token": uuid(token), "owner": owner, "ordered": inbox.OrderedTasks, "lease": orderedLease,
+		"running_tracks": runningTracks, "running": running, "listed": listed,
+		"running_since": runningSince, "running_ids": runningIDs,
+		"examine": orderedLease != nil && upto == nil, "seen": seen, "looked": known.at,
+		"page": repairPageSize, "upto": upto,
 	}).Query(func(rows pgx.Rows) error {
-		_, err := pgx.ForEachRow(rows, []any{&now, &running, &behind, &last, &task}, claim)
+		_, err := pgx.ForEachRow(rows, []any{&now, &xids, &behind, &last, &task}, claim)
 		return err
 	})
 	if err := s.pool.SendBatch(ctx, batch).Close(); err != nil {
 		return nil, time.Time{}, nil, s.fail("claim tasks", err)
 	}
+	if xids == nil {
+		s.pollState(inbox.OrderedTasks).again = true // the caller moves its bound as if it had found nothing
+		return claims, now, nil, nil
+	}
+	stillRunning, err := parseTransactions(xids)
+	if err != nil {
+		return nil, time.Time{}, nil, s.fail("claim tasks", err)
+	}
+
 	for _, id := range []*int64{last, upto} {
 		if id != nil {
 			seen = max(seen, *id)
@@ -245,7 +216,7 @@ func (s *pgStore) claim(
 		}
 		l := s.pollState(w.HandlerID)
 		l.again = false
-		l.done(now, running, seen)
+		l.done(now, stillRunning, seen)
 	}
 	return claims, now, repairFrom, nil
 }

@@ -29,16 +29,19 @@ const (
     OR status IN ('INIT', 'FAILED') AND next_retry_time < created_at - interval '100 microseconds'
     OR status = 'MANUAL_REQUIRED' AND coalesce(lease_until, finished_at) IS NOT NULL)`
 
-	// repairPage repairs one page of rows. A row that isn't timely is placed after the timely rows with lower ids. A due
-	// time in the past is set to the write time, which determines the row's order. A due time in the future is kept, but
-	// is shifted along with the write time if that was in the future too.
+	// repairPage repairs one page of rows. A row that isn't timely is placed after the timely rows with lower ids. A new
+	// one is also placed no earlier than the last poll, because the claim may not scan further back. A due time in the
+	// past is set to the write time, which determines the row's order. A due time in the future is kept, but is shifted
+	// along with the write time if that was in the future too.
 	repairPage = `
 WITH page AS MATERIALIZED (
     SELECT id, created_at, ` + needsRepair + ` AS odd, ` + timely + ` AS timely
     FROM outbox_task WHERE id > @from ORDER BY id LIMIT @page
 ), placed AS MATERIALIZED (
     SELECT id, CASE WHEN timely THEN created_at ELSE coalesce(
-               max(created_at) FILTER (WHERE timely) OVER (ORDER BY id), nullif(@looked::timestamptz, '-infinity'),
+               greatest(max(created_at) FILTER (WHERE timely) OVER (ORDER BY id),
+                        CASE WHEN id > @seen THEN nullif(@looked::timestamptz, '-infinity') END),
+               nullif(@looked::timestamptz, '-infinity'),
                min(created_at) FILTER (WHERE timely) OVER (ORDER BY id DESC), now()) END AS written
     FROM page
 ), locked AS (
