@@ -32,7 +32,7 @@ func TestApacheContract(t *testing.T) {
 	runContract(t, queuetest.Broker{
 		Source: address + "&group=QUEUE", Handler: address, Credentials: loginOf(user),
 		Make: func(t testing.TB, name string) { b.CreateTopic(t, name, 1) },
-		Stop: b.Kill, Start: b.Start,
+		Stop: b.Kill, Start: b.Start, Delete: b.DeleteTopic,
 	}, b.Client)
 }
 

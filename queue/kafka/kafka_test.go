@@ -98,6 +98,20 @@ func (b *broker) client(t testing.TB, options ...kgo.Opt) *kgo.Client {
 	return client
 }
 
+func (b *broker) make(t testing.TB, name string) {
+	t.Helper()
+	if err := b.CreateTopic(name, 1, nil); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (b *broker) delete(t testing.TB, name string) {
+	t.Helper()
+	if err := b.DeleteTopic(name); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func put(t testing.TB, client *kgo.Client, topic string, messages ...queue.Outgoing) {
 	t.Helper()
 	records := make([]*kgo.Record, len(messages))
@@ -143,14 +157,27 @@ func TestContract(t *testing.T) {
 		Source:      b.url("topic=QUEUE&group=QUEUE&sasl=scram-sha-256"),
 		Handler:     b.url("topic=QUEUE&sasl=scram-sha-256"),
 		Credentials: &inbox.Credentials{Basic: &inbox.BasicCredential{Username: user, Password: password}},
-		Make: func(t testing.TB, name string) {
-			if err := b.CreateTopic(name, 1, nil); err != nil {
-				t.Fatal(err)
-			}
-		},
-		Stop:  func(testing.TB) { b.Close() },
-		Start: b.start,
+		Make:        b.make,
+		Delete:      b.delete,
+		Stop:        func(testing.TB) { b.Close() },
+		Start:       b.start,
 	}, func(t testing.TB, options ...kgo.Opt) *kgo.Client { return b.client(t, append(options, login)...) })
+}
+
+// TestInterruptionsOnOlderBrokers: their commits name a topic without its id, and so can apply to a recreated one. The
+// fetches of Kafka 3.0 have no id either.
+func TestInterruptionsOnOlderBrokers(t *testing.T) {
+	t.Parallel()
+	for name, versions := range map[string]*kversion.Versions{"3.0": kversion.V3_0_0(), "3.9": kversion.V3_9_0()} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := start(t, kfake.MaxVersions(versions))
+			queuetest.Interrupt(t, queuetest.Broker{
+				Driver: kafka.Driver{}, Source: b.url("topic=QUEUE&group=QUEUE"), Make: b.make, Delete: b.delete,
+				Put: func(t testing.TB, name string, messages ...queue.Outgoing) { put(t, b.client(t), name, messages...) },
+			})
+		})
+	}
 }
 
 // runContract completes b with what is the same for all brokers, and runs the contract's tests.

@@ -270,15 +270,14 @@ func (f *feed) requestMore(c *connection) {
 	}
 }
 
-// acknowledgeCopies acknowledges settled messages that were redelivered, because the server may have lost the first
-// ack.
-func (f *feed) acknowledgeCopies(c *connection) {
+// takeCopies returns and forgets the ack subjects of settled messages that were redelivered. They need another ack,
+// because the server may have lost the first.
+func (f *feed) takeCopies() []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, reply := range f.copies {
-		_ = c.Publish(reply, ack)
-	}
+	copies := f.copies
 	f.copies = nil
+	return copies
 }
 
 // oldest returns the first unsettled message, or the zero message if there is none.

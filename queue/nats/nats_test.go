@@ -40,6 +40,13 @@ func (b broker) make(t testing.TB, name string) {
 	}
 }
 
+func (b broker) delete(t testing.TB, name string) {
+	t.Helper()
+	if err := b.JS.DeleteStream(t.Context(), name); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func (b broker) put(t testing.TB, name string, messages ...queue.Outgoing) {
 	t.Helper()
 	for _, m := range messages {
@@ -108,8 +115,8 @@ func TestContract(t *testing.T) {
 		Credentials: &inbox.Credentials{
 			Basic: &inbox.BasicCredential{Username: natstest.User, Password: natstest.Password},
 		},
-		Make: b.make, Put: b.put, Take: b.take, Stop: b.Stop, Start: b.Start, Outlast: b.outlast,
-		TooLarge: 1 << 20, PutUnusual: b.putUnusual,
+		Make: b.make, Delete: b.delete, Put: b.put, Take: b.take, Stop: b.Stop, Start: b.Start, Outlast: b.outlast,
+		TooLarge: 1 << 20, PutUnusual: b.putUnusual, BareAcks: true,
 	})
 }
 

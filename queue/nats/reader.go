@@ -32,7 +32,7 @@ var (
 // The consumer pushes to one subject, to which all of its readers subscribe. So an old reader that is still connected
 // gets only copies of the new reader's messages. A new reader makes the server redeliver all unacknowledged messages,
 // and returns nothing until it has them all. A reader acknowledges only stored messages, in the stream's order, so an
-// old reader that resumes can't lose or reorder anything.
+// old reader that resumes can't lose or reorder anything. It also checks first that the consumer is still the same.
 type reader struct {
 	*link
 	stream, consumer, filter string
@@ -102,7 +102,7 @@ func (r *reader) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), askTime)
 	defer cancel()
 	// If this fails, messages are redelivered, and the next reader detects fewer gaps.
-	if s := r.current(); s != nil && r.confirm(ctx, s) == nil {
+	if s := r.current(); s != nil && r.confirmLater(ctx, s) == nil {
 		if info, err := r.inspect(ctx, s); err == nil && !s.isLost() {
 			_ = r.record(ctx, s, info, true)
 		}
@@ -153,7 +153,14 @@ func (r *reader) collect(ctx context.Context, s *session, n int) ([]inbox.QueueM
 	if err := r.takeOver(ctx, s); err != nil {
 		return nil, err
 	}
-	s.acknowledgeCopies(r.conn)
+	if copies := s.takeCopies(); len(copies) > 0 {
+		if err := r.checkConsumer(ctx, s); err != nil {
+			return nil, err
+		}
+		for _, reply := range copies {
+			_ = r.conn.Publish(reply, ack) // otherwise the copy comes again
+		}
+	}
 	last := s.gaps.search(s.feed)
 	if s.gaps == nil || len(s.gaps.gaps) == 0 {
 		return s.batch(n, last), nil
@@ -182,6 +189,10 @@ func (r *reader) Settle(ctx context.Context) error {
 	if s == nil {
 		return r.failure(errEnded)
 	}
+	if err := r.checkConsumer(ctx, s); err != nil {
+		return r.failure(err)
+	}
+
 	replies, more := s.settle()
 	for _, reply := range replies {
 		if err := r.conn.Publish(reply, ack); err != nil {
@@ -192,6 +203,28 @@ func (r *reader) Settle(ctx context.Context) error {
 	if more && s.mayAck {
 		// The server processes the acks while the next batch is committed. If it doesn't, it soon stops sending.
 		return nil
+	}
+	return r.confirm(ctx, s)
+}
+
+// checkConsumer must succeed before an ack is sent. An ack names only the stream, the consumer and a sequence. If the
+// stream was recreated and another reader has taken over, it would acknowledge a new message that isn't stored. The
+// server doesn't tell a subscriber that its consumer was deleted.
+func (r *reader) checkConsumer(ctx context.Context, s *session) error {
+	info, err := r.inspect(ctx, s)
+	if err == nil && info.Config.DeliverSubject != s.config.DeliverSubject {
+		return errEnded
+	}
+	return err
+}
+
+// confirmLater is confirm for the acks of an earlier call.
+func (r *reader) confirmLater(ctx context.Context, s *session) error {
+	if s.unconfirmed == "" {
+		return nil
+	}
+	if err := r.checkConsumer(ctx, s); err != nil {
+		return r.failure(err)
 	}
 	return r.confirm(ctx, s)
 }
@@ -235,7 +268,7 @@ func (r *reader) State(ctx context.Context) (state inbox.QueueState, err error) 
 		}
 		return inbox.QueueState{Lag: lagOf(c.CachedInfo())}, nil
 	}
-	if err := r.confirm(ctx, s); err != nil {
+	if err := r.confirmLater(ctx, s); err != nil {
 		return state, err
 	}
 	info, err := r.inspect(ctx, s)

@@ -27,6 +27,8 @@ type Broker struct {
 
 	// Make creates an empty queue that keeps the order of its messages.
 	Make func(t testing.TB, name string)
+	// Delete removes a queue with its messages, so that Make can create it again.
+	Delete func(t testing.TB, name string)
 	// Put publishes the messages and returns when the server has them. It ignores Delivery.
 	Put func(t testing.TB, name string, messages ...queue.Outgoing)
 	// Take waits for the message with the id last. It returns that message and all earlier ones, in order.
@@ -37,6 +39,10 @@ type Broker struct {
 	PutUnusual func(t testing.TB, name string) (n int, check func(copy string))
 
 	// The fields below are nil or zero if the system lacks the feature.
+
+	// BareAcks is set if an acknowledgement names only a position. No driver can then keep one that is already on its
+	// way from applying to a recreated queue that another reader has begun to read.
+	BareAcks bool
 
 	OwnIDs   bool               // messages are identified by the server's ids, not the publisher's
 	Stop     func(t testing.TB) // stops the server
@@ -55,12 +61,14 @@ func Run(t *testing.T, b Broker) {
 	// For inboxd's own drivers, the tests that wait for timeouts run beside the others, each on its own queue. The
 	// functions of another Broker needn't be safe for that.
 	var slow sync.WaitGroup
-	start := func(name string, test func(*fixture)) {
-		slow.Go(func() { b.run(t, name, test) })
+	beside := func(run func()) {
+		slow.Go(run)
 		if !waiting.Declared() {
 			slow.Wait()
 		}
 	}
+	start := func(name string, test func(*fixture)) { beside(func() { b.run(t, name, test) }) }
+	beside(func() { t.Run("an interruption loses nothing", func(t *testing.T) { Interrupt(t, b) }) })
 	start("two instances keep the order", twoKeepOrder)
 	start("a server that is silent is no empty queue", tellsSilence)
 	start("deliveries wait while the server is unreachable", waitsWhileDown)

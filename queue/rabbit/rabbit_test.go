@@ -48,6 +48,14 @@ func declare(t testing.TB, s *rabbittest.Server, name string, args amqp.Table) {
 	})
 }
 
+func deleteQueue(t testing.TB, s *rabbittest.Server, name string) {
+	t.Helper()
+	as(t, s, func(c *amqp.Channel) error {
+		_, err := c.QueueDelete(name, false, false, false)
+		return err
+	})
+}
+
 func put(t testing.TB, s *rabbittest.Server, exchange, key string, messages ...queue.Outgoing) {
 	t.Helper()
 	as(t, s, func(c *amqp.Channel) error {
@@ -135,6 +143,7 @@ func testContract(t *testing.T, s *rabbittest.Server, kind string) {
 		Handler:     fmt.Sprintf("amqp://%s/?routing_key=QUEUE&max_message_size=%d", s.Addr, rabbittest.MaxMessageSize),
 		Credentials: password,
 		Make:        func(t testing.TB, name string) { declare(t, s, name, amqp.Table{"x-queue-type": kind}) },
+		Delete:      func(t testing.TB, name string) { deleteQueue(t, s, name) },
 		Put:         func(t testing.TB, name string, messages ...queue.Outgoing) { put(t, s, "", name, messages...) },
 		Take:        func(t testing.TB, name, last string) []queue.Outgoing { return take(t, s, name, last) },
 		Stop:        s.Stop, Start: s.Start,

@@ -93,7 +93,8 @@ func TestContract(t *testing.T) {
 	url := sqstest.URL(s.Front(t).Endpoint, "QUEUE.fifo")
 	queuetest.Run(t, queuetest.Broker{
 		Driver: oneGroup{}, Source: url, Handler: url, Credentials: sqstest.Keys(), TooLarge: 1 << 20,
-		Make: func(t testing.TB, name string) { s.Make(t, name+".fifo") },
+		Make:   func(t testing.TB, name string) { s.Make(t, name+".fifo") },
+		Delete: func(t testing.TB, name string) { s.Delete(t, name+".fifo") },
 		Put: func(t testing.TB, name string, messages ...queue.Outgoing) {
 			var put []sqstest.Message
 			for _, m := range messages {

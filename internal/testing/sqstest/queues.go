@@ -36,6 +36,13 @@ func (s *Server) Make(t testing.TB, name string, attributes ...string) {
 	check(t, err)
 }
 
+// Delete deletes a queue. Unlike SQS, the servers allow its name again at once.
+func (s *Server) Delete(t testing.TB, name string) {
+	t.Helper()
+	_, err := s.DeleteQueue(t.Context(), &sdk.DeleteQueueInput{QueueUrl: s.QueueURL(name)})
+	check(t, err)
+}
+
 // NewQueue is like Make. It returns a unique name that ends with the given one.
 func (s *Server) NewQueue(t testing.TB, name string, attributes ...string) string {
 	t.Helper()
