@@ -97,7 +97,8 @@ func TestLogin(t *testing.T) {
 	// Stored tokens stay with their URL.
 	d.Expect(t, 0, "inboxd sources list --api "+i.Admin+"/")
 	d.Expect(t, rig.ExitUsage, "inboxd sources list --api "+other.URL, "missing --token")
-	d.With("INBOXD_URL="+other.URL).Expect(t, rig.ExitUsage, "inboxd sources list --profile prod", "only for "+i.Admin)
+	d.With("INBOXD_URL="+other.URL).Expect(t, 0, "inboxd sources list --profile prod", "shop")
+	d.With("INBOXD_URL="+other.URL, "INBOXD_PROFILE=prod").Expect(t, rig.ExitUsage, "inboxd sources list", i.Admin)
 	d.With("INBOXD_API="+other.URL).Expect(t, 0, "inboxd complete -- sources get s", "!shop")
 	d.Expect(t, 0, `mkdir .inboxd && echo '{"url":"`+other.URL+`","token":"t"}' >.inboxd/running.json`)
 	d.Expect(t, 0, "inboxd sources list", "shop")

@@ -229,7 +229,8 @@ func TestEnvFile(t *testing.T) {
 	}
 	d.Expect(t, 0, "INBOXD_ENV_FILE=env inboxd check")
 	const other = "INBOXD_DATABASE_URL=postgres://$INBOXD_LISTEN/none inboxd check --env-file env"
-	d.Expect(t, 1, other, "INBOXD_DATABASE_URL is set in the environment")
+	d.Expect(t, 2, other, "INBOXD_DATABASE_URL names one database in the environment")
+	d.Expect(t, 0, "INBOXD_SPOOL=file:///other inboxd check --env-file env", "INBOXD_SPOOL is set in the environment")
 	d.Expect(t, 0, other+` --database-url "$DB"`)
 	d.Expect(t, 2, "inboxd serve --env-file missing", "no such file")
 	d.Expect(t, 2, "echo hush >env; inboxd serve --env-file env", "env: line 1", "!hush")

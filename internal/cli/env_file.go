@@ -12,7 +12,7 @@ import (
 
 // EnvFileFlag belongs to the commands that need the server's settings. They don't read it: LoadEnvFile does.
 type EnvFileFlag struct {
-	EnvFile string `nonempty:"" placeholder:"FILE" help:"File with environment variables, as inboxd setup writes it and systemd reads it. Flags and the environment take precedence."`
+	EnvFile string `placeholder:"FILE" help:"File with environment variables, as inboxd setup writes it and systemd reads it. Flags and the environment take precedence."`
 }
 
 // LoadEnvFile puts the variables of --env-file into the process's environment, because secret references and the
@@ -27,10 +27,13 @@ func (c *IO) LoadEnvFile(k *kong.Context) error {
 	file, err := ReadEnvFile(path)
 	c.Settings = SettingsFile{path, file}
 	for name, value := range file.Values() {
-		if set := os.Getenv(name); set != "" && set != value {
+		switch set := os.Getenv(name); {
+		case set == "" || set == value:
+			if err := os.Setenv(name, value); err != nil {
+				return fmt.Errorf("%s: %s: %w", path, name, err)
+			}
+		case name != databaseVariable: // chooseDatabase refuses two databases
 			fmt.Fprintf(c.Err, "warning: %s is set in the environment, and takes precedence over %s\n", name, path)
-		} else if err := os.Setenv(name, value); err != nil {
-			return fmt.Errorf("%s: %s: %w", path, name, err)
 		}
 	}
 	return err

@@ -16,7 +16,7 @@ type APIFlags struct {
 	HTTP  *http.Client      `kong:"-"` // that of the latest Connect
 }
 
-// connection marks the commands whose flags UseStoredLogin completes.
+// connection marks the commands whose flags ChooseInstallation completes.
 func (f *APIFlags) connection() *APIFlags { return f }
 
 // RemoteFlags are the flags of every command that uses the operators' API.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/lib/profile"
+	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // StoredLogin is a URL and a token that come from a profile or from a running `inboxd dev`.
@@ -89,36 +90,85 @@ func NamesAPI(typed map[string]string) bool {
 	})
 }
 
-// FindLogin returns the stored login that completes the flags, or nil. Its Token is "" if a flag gives the token.
-//
-// It uses the profile that --profile names. Otherwise it uses a running inboxd dev, and otherwise the default profile.
-// If --api is given, it accepts only a login with that URL, so a stored token is never sent to another server.
-func FindLogin(given givenFlags) (*StoredLogin, error) {
+// FindLogin returns the stored login that completes a command's flags, or nil. Its Token is "" if a flag or a variable
+// gives the token. A stored token is returned only for its own URL, so it is never sent to another server.
+func FindLogin(node *kong.Node, typed map[string]string) (*StoredLogin, error) {
+	given := FlagsGiven(node, typed)
+	_, typedProfile := typed["profile"]
+	_, typedAPI := typed["api"]
+	if typedProfile { // the variables can belong to another installation
+		given = func(flag string) (string, bool) { value, ok := typed[flag]; return value, ok }
+	} else if err := checkURLVariables(); err != nil && !typedAPI {
+		return nil, err
+	}
+
 	api, hasAPI := given("api")
-	_, hasToken := given("token")
-	if hasAPI && hasToken {
-		return nil, nil
+	token, hasToken := given("token")
+	name, named := given("profile")
+	fits := func(url string) bool { return !hasAPI || profile.SameURL(api, url) }
+	var (
+		login *StoredLogin
+		err   error
+	)
+	switch {
+	case typedProfile, named && !typedAPI:
+		login, err = namedLogin(name, fits, typedProfile)
+	case !hasAPI || !hasToken:
+		login, err = preferredLogin(name, fits, hasAPI)
 	}
-	login, err := preferredLogin(given, func(url string) bool { return !hasAPI || profile.SameURL(api, url) })
-	if login != nil && hasToken {
-		login.Token = ""
+	if login == nil || !hasToken {
+		return login, err
 	}
-	return login, err
+
+	// Without a URL, nothing says which installation INBOXD_TOKEN is for.
+	if _, typedToken := typed["token"]; named && !hasAPI && !typedToken && token != login.Token {
+		return nil, fmt.Errorf("INBOXD_PROFILE names %s, but INBOXD_TOKEN has another token, which can belong to "+
+			"another installation. Unset one of them, or choose with --profile or --token", login)
+	}
+	login.Token = ""
+	return login, nil
 }
 
-// preferredLogin returns the first login whose URL fits, or nil.
-func preferredLogin(given givenFlags, fits func(url string) bool) (*StoredLogin, error) {
+// checkURLVariables refuses different values in the two variables of --api.
+func checkURLVariables() error {
+	api := saved.URL(os.Getenv("INBOXD_API"))
+	alias := saved.URL(os.Getenv("INBOXD_URL"))
+	if api != "" && alias != "" && !profile.SameURL(api, alias) {
+		return errors.New("INBOXD_API and INBOXD_URL give different URLs. Unset one of them, or choose with --api")
+	}
+	return nil
+}
+
+// namedLogin returns a profile that must exist, and whose URL must fit. typed says that flags gave both, and not
+// variables.
+func namedLogin(name string, fits func(url string) bool, typed bool) (*StoredLogin, error) {
 	store := profile.UserStore()
-	if name, named := given("profile"); named {
+	p, err := store.Load(name)
+	login := &StoredLogin{Profile: p}
+	switch {
+	case err != nil:
+		return nil, WithProfileHint(err, store, name)
+	case fits(p.URL):
+		return login, nil
+	case typed:
+		return nil, fmt.Errorf("--profile names %s, but --api gives another URL. Give only one of them", login)
+	}
+	return nil, fmt.Errorf("INBOXD_PROFILE names %s, but INBOXD_API or INBOXD_URL gives another URL. "+
+		"Unset one of them, or choose with --profile or --api", login)
+}
+
+// preferredLogin returns the first login whose URL fits, or nil. It tries the profile with the name, a running
+// inboxd dev, and the default profile. If a URL is given, it then tries the only profile with that URL.
+func preferredLogin(name string, fits func(url string) bool, hasURL bool) (*StoredLogin, error) {
+	store := profile.UserStore()
+	if name != "" {
 		p, err := store.Load(name)
 		if err != nil {
 			return nil, WithProfileHint(err, store, name)
 		}
-		if !fits(p.URL) {
-			return nil, fmt.Errorf("the token of profile %s is only for %s, but --api or its variable gives another URL. "+
-				"Remove that setting, or give --token too", name, p.URL)
+		if fits(p.URL) {
+			return &StoredLogin{Profile: p}, nil
 		}
-		return &StoredLogin{Profile: p}, nil
 	}
 	if dev, ok := profile.FindDev("."); ok && fits(dev.URL) {
 		p := profile.Profile{URL: dev.URL, Token: dev.Token}
@@ -133,10 +183,8 @@ func preferredLogin(given givenFlags, fits func(url string) bool) (*StoredLogin,
 			return &StoredLogin{Profile: p}, nil
 		}
 	}
-	if _, hasAPI := given("api"); hasAPI {
-		if found := ProfilesAt(store, fits); len(found) == 1 {
-			return &StoredLogin{Profile: found[0]}, nil
-		}
+	if found := ProfilesAt(store, fits); hasURL && len(found) == 1 {
+		return &StoredLogin{Profile: found[0]}, nil
 	}
 	return nil, nil
 }
@@ -176,29 +224,30 @@ func LacksToken(node *kong.Node, flag *kong.Flag) bool {
 	if !flag.Tag.Has("needed") {
 		return false
 	}
-	login, _ := FindLogin(FlagsGiven(node, nil))
+	login, _ := FindLogin(node, nil)
 	return login == nil && len(profile.UserStore().Names()) == 0
 }
 
-// UseStoredLogin completes the URL and the token of a command that uses the API.
-func (c *IO) UseStoredLogin(k *kong.Context) error {
-	node := Selected(k)
-	command, ok := reflect.TypeAssert[interface{ connection() *APIFlags }](node.Target.Addr())
-	if !ok {
-		return nil
+// apiFlagsOf returns the flags of a command that can use the API, or nil.
+func apiFlagsOf(node *kong.Node) *APIFlags {
+	if command, ok := reflect.TypeAssert[interface{ connection() *APIFlags }](node.Target.Addr()); ok {
+		return command.connection()
 	}
-	flags := command.connection()
-	token := FindFlag(node, "--token")
-	flags.Typed = typedFlags(k)
+	return nil
+}
+
+// useStoredLogin completes the URL and the token of a command that uses the API.
+func (c *IO) useStoredLogin(node *kong.Node, flags *APIFlags) error {
 	if _, hasDatabase := flags.Typed["database-url"]; hasDatabase && node.Name == "send" {
 		return nil // it doesn't use the API
 	}
-	if tokens, ok := command.(DatabaseCommand); ok && tokens.UsesDatabase() {
+	if tokens, ok := reflect.TypeAssert[DatabaseCommand](node.Target.Addr()); ok && tokens.UsesDatabase() {
 		return nil
 	}
-	given := FlagsGiven(node, flags.Typed)
-	login, err := FindLogin(given)
-	_, hasToken := given("token")
+
+	token := FindFlag(node, "--token")
+	login, err := FindLogin(node, flags.Typed)
+	_, hasToken := FlagsGiven(node, flags.Typed)("token")
 	switch {
 	case err != nil:
 		return err
@@ -207,20 +256,13 @@ func (c *IO) UseStoredLogin(k *kong.Context) error {
 		c.Login = login
 		flags.Login = login
 		flags.API = login.URL
-		if !hasToken {
+		if login.Token != "" {
 			token.Target.SetString(login.Token)
 		} else {
 			login.announce() // the user may expect this token to go to the default URL
 		}
 	case !hasToken && token.Tag.Has("needed"):
 		return MissingToken()
-	}
-	if name, named := flags.Typed["profile"]; named && hasToken {
-		ignored := "the token"
-		if login == nil {
-			ignored = "the URL and the token"
-		}
-		fmt.Fprintf(c.Err, "warning: flags or INBOXD_ variables override %s of profile %s\n", ignored, Untrusted(name))
 	}
 	return nil
 }
@@ -252,11 +294,11 @@ func (c *IO) DevDatabase(k *kong.Context, _ *kong.Path, flag *kong.Flag) (any, e
 	return dev.DatabaseURL, nil
 }
 
-// WarnOfLoginVariables warns of the variables that would override a profile.
+// WarnOfLoginVariables warns of the variables that would override the default profile.
 func (c *IO) WarnOfLoginVariables() {
 	for _, variable := range []string{"INBOXD_API", "INBOXD_URL", "INBOXD_TOKEN"} {
 		if os.Getenv(variable) != "" {
-			fmt.Fprintf(c.Err, "warning: %s is set, and takes precedence over the stored login\n", variable)
+			fmt.Fprintf(c.Err, "warning: %s is set, and takes precedence over the default profile\n", variable)
 		}
 	}
 }

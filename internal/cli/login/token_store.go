@@ -29,8 +29,7 @@ type tokenStoreFlags struct {
 
 var _ cli.DatabaseCommand = (*tokenStoreFlags)(nil)
 
-// UsesDatabase reports whether the command has a database, and its command line doesn't name the API instead. An empty
-// --database-url counts, so that an unset variable doesn't lead to the installation of the default profile.
+// UsesDatabase reports whether the command has a database, and its command line doesn't name the API instead.
 func (f *tokenStoreFlags) UsesDatabase() bool {
 	_, typed := f.Typed["database-url"]
 	return typed || (f.DatabaseURL != "" && !cli.NamesAPI(f.Typed))

@@ -25,7 +25,7 @@ func (cmd *SendCommand) usesAPI() bool {
 	switch {
 	case cmd.DatabaseURL == "":
 		return true
-	case cmd.Token == "" || typed("database-url", "to", "public-url"):
+	case typed("database-url", "to", "public-url"):
 		return false
 	}
 	return cli.NamesAPI(cmd.Typed) || (cmd.Login != nil && cmd.Login.DevDatabase == cmd.DatabaseURL)

@@ -50,10 +50,10 @@ func Run(ctx context.Context, c *cli.IO, args []string) int {
 	if err := usage.CheckArguments(command, stderr); err != nil {
 		return usage.ReportUsageError(stderr, node, err)
 	}
-	if err := c.UseStoredLogin(command); err != nil {
+	if ctx, err = cli.WithDatabasePassword(ctx, cli.FlagValues(node)); err != nil {
 		return usage.ReportUsageError(stderr, node, err)
 	}
-	if ctx, err = cli.WithDatabasePassword(ctx, cli.FlagValues(node)); err != nil {
+	if err := c.ChooseInstallation(ctx, command); err != nil {
 		return usage.ReportUsageError(stderr, node, err)
 	}
 	command.BindTo(ctx, (*context.Context)(nil))

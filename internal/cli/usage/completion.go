@@ -82,7 +82,7 @@ complete -c inboxd -f -a '(__inboxd_complete)'
 
 // CompleteCommand is `inboxd complete`.
 type CompleteCommand struct {
-	Words   []string      `arg:"" optional:""`
+	Words   []string      `arg:"" optional:"" allowempty:""` // the last one is empty at the start of a word
 	Timeout time.Duration `name:"completion-timeout" default:"2s" help:"How long to wait for names from the server."`
 }
 
@@ -206,7 +206,9 @@ func complete(ctx context.Context, node *kong.Node, words []string) []completion
 func flagValue(node *kong.Node, name string, given map[string]string) string {
 	flag := cli.FindFlag(node, "--"+name)
 	if flag != nil && (name == "api" || name == "token") {
-		switch login, _ := cli.FindLogin(cli.FlagsGiven(node, given)); {
+		switch login, err := cli.FindLogin(node, given); {
+		case err != nil:
+			return ""
 		case login == nil:
 		case name == "api":
 			return login.URL
