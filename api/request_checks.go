@@ -59,6 +59,22 @@ func withBody(r *http.Request, body []byte) *http.Request {
 	return r
 }
 
+// refuseEmptyParameters is middleware that refuses a query parameter without a value. That is what an unset variable of
+// a script leaves, and a filter that ignored it would select everything. It precedes the generated code, which reads an
+// empty time as the zero time.
+func (s *server) refuseEmptyParameters(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		values := r.URL.Query()
+		for _, name := range slices.Sorted(maps.Keys(values)) {
+			if slices.Contains(values[name], "") {
+				s.fail(w, r, invalid(name, "must not be empty; give it a value, or omit it"))
+				return
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
 // checkRequest is middleware that refuses input that the generated code accepts: unknown parameters and fields, which
 // are usually typos, and values that are out of range.
 func (s *server) checkRequest(next StrictHandlerFunc, _ string) StrictHandlerFunc {

@@ -41,11 +41,6 @@ func (s *server) selection(ctx context.Context, in any) (sel selection, err erro
 	if checkTimeRange(sel.DeliveredFrom, sel.DeliveredTo) != nil {
 		return sel, invalid("delivered_to", "must be after delivered_from")
 	}
-	for f, value := range set.Given() {
-		if f.Is("nonempty") && value == "" {
-			return sel, invalid(f.API, "must not be empty; omit it to select all "+f.API+"s")
-		}
-	}
 	if len(set.Messages) > maxSelected {
 		return sel, invalid("messages", fmt.Sprintf("must have at most %d items", maxSelected))
 	}

@@ -248,14 +248,3 @@ func TestExportBreaksOffWhenItsTokenIsRevoked(t *testing.T) {
 		t.Errorf("the export has %d lines and ends with the error %v, want the first page and an error", lines, err)
 	}
 }
-
-func TestEmptyTenantIsRefused(t *testing.T) {
-	t.Parallel()
-	g := newGateway(t)
-	for _, path := range []string{"/api/v1/messages", "/api/v1/deliveries", "/api/v1/export/messages"} {
-		if p := g.refused(t, api.ProblemInvalid, "GET", path+"?tenant=", ""); fields(p) != "tenant" {
-			t.Errorf("GET %s refuses %s, want tenant", path, fields(p))
-		}
-		g.must(t, 200, "GET", path+"?biz_key=", "")
-	}
-}

@@ -200,7 +200,7 @@ func New(c Config) http.Handler {
 	}
 	r.Group(func(r chi.Router) {
 		// Authenticate first, so that a request without a token gets no validation errors.
-		r.Use(auth.protect, closeShare, s.readBody, setAsideMalformedItems, trackResponse)
+		r.Use(auth.protect, closeShare, s.refuseEmptyParameters, s.readBody, setAsideMalformedItems, trackResponse)
 		// The last middleware in the list runs first.
 		middleware := []StrictMiddlewareFunc{readPreference, s.checkRequest, s.logChange, s.authorize}
 		HandlerWithOptions(NewStrictHandlerWithOptions(s, middleware, StrictHTTPServerOptions{

@@ -175,7 +175,7 @@ type gatewayCommand struct {
 	Null      bool
 	Spool     string
 
-	CPUProfile string
+	CPUProfile string `allowempty:""` // the benchmarks pass their own flag on, which is usually unset
 }
 
 // nullStore reports success without storing anything.

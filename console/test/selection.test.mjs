@@ -145,14 +145,14 @@ test('replay exactly what a handler has accepted since a time', async t => {
   })
 })
 
-test('an empty tenant is never sent, and a rotation warns of other secrets', async t => {
+test('an empty filter is never sent, and a rotation warns of other secrets', async t => {
   const inboxd = await start(t)
   await shop(inboxd)
   await post(inboxd, { id: 'one', type: 'order.paid' })
   const page = await open(t, inboxd, { token: await inboxd.token('admin') })
-  await page.goto('/console/messages?source=shop&tenant=')
+  await page.goto('/console/messages?source=shop&tenant=&message_type=&from=&text=')
   await page.getByRole('link', { name: 'order.paid' }).waitFor()
-  assert.doesNotMatch((await page.getByRole('link', { name: 'Export' }).getAttribute('href')) ?? '', /tenant/)
+  assert.doesNotMatch((await page.getByRole('link', { name: 'Export' }).getAttribute('href')) ?? '', /=(&|$)/)
 
   await inboxd.call('POST', '/sources', { name: 'shops', provider: 'github', secrets: ['north', 'south'] })
   await page.goto('/console/sources/shops?tab=settings')

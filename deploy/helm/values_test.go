@@ -145,6 +145,25 @@ func TestManualValues(t *testing.T) {
 	}
 }
 
+// TestEmptySettings: inboxd serve would refuse them as flags.
+func TestEmptySettings(t *testing.T) {
+	t.Parallel()
+	release := render(t, "shop", `settings: {oidc-scopes: [], trusted-proxies: []}`)
+	c := release.ofKind("Deployment")[0].Spec.Template.Spec.Containers[0]
+	if slices.ContainsFunc(c.Args, func(arg string) bool { return strings.HasSuffix(arg, "=") }) {
+		t.Errorf("the arguments have an empty flag: %q", c.Args)
+	}
+	var empty []string
+	for _, variable := range c.Env {
+		if variable.ValueFrom == nil && variable.Value == "" {
+			empty = append(empty, variable.Name)
+		}
+	}
+	if want := []string{"INBOXD_OIDC_SCOPES", "INBOXD_TRUSTED_PROXIES"}; !slices.Equal(empty, want) {
+		t.Errorf("the empty variables are %q, want %q", empty, want)
+	}
+}
+
 // TestDeployments: a separate role inherits and overrides values, and each resource selects only its own pods.
 func TestDeployments(t *testing.T) {
 	t.Parallel()

@@ -25,7 +25,8 @@ func TestSecretKeysFile(t *testing.T) {
 	addresses := rig.FreeAddresses(t, 4)
 	serve := func(n int, keys string) *rig.Process {
 		t.Helper()
-		return w.StartProcess(t, addresses[2*n], addresses[2*n+1], "--secret-keys", keys, "--secret-keys-file", file)
+		w.Env = []string{"INBOXD_SECRET_KEYS=" + keys}
+		return w.StartProcess(t, addresses[2*n], addresses[2*n+1], "--secret-keys-file", file)
 	}
 	var wg sync.WaitGroup
 	made := make([]error, 8)

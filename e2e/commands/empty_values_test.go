@@ -34,6 +34,13 @@ func TestEmptyArgumentsWidenNothing(t *testing.T) {
 		"quarantine verify --refused-for EMPTY" + remote,
 		"apply " + file + " --prune --owner EMPTY" + remote,
 		"logout --profile EMPTY",
+		"messages list --biz-key EMPTY" + remote,
+		"messages export --type EMPTY" + remote,
+		"deliveries done EMPTY --handler books --reason r" + remote,
+		"handlers secrets rotate books --secret-file EMPTY" + remote,
+		"handlers create all --source shop --pull --type EMPTY" + remote,
+		"sources create open --provider none --from EMPTY" + remote,
+		"sources create open2 --provider none --path-token-file EMPTY" + remote,
 	} {
 		args := strings.Fields(line)
 		for n := range args {
@@ -44,12 +51,18 @@ func TestEmptyArgumentsWidenNothing(t *testing.T) {
 		}
 	}
 
-	// These are neither a scope nor destructive, so scripts may rely on them.
-	i.Say(t, 0, "apply", file, "--owner", "")
-	i.Say(t, 0, "parked", "discard", "--handler", "books", "--reason", "")
-	_, stderr := i.Say(t, 0, "sources", "create", "open", "--provider", "none", "--from", "", "--path-token-file", "")
-	if !strings.Contains(stderr, "--from is empty") || !strings.Contains(stderr, "--path-token-file is empty") {
-		t.Errorf("sources create doesn't warn of the empty restrictions: %s", stderr)
+	// An empty value that is documented to remove a setting does that.
+	for _, c := range []struct{ command, flag, value string }{
+		{"handlers change books", "--expression", "body.amount == 4711"},
+		{"handlers change books", "--default-content-type", "text/csv"},
+		{"sources change shop", "--public-url", "https://hooks.example.com/shop"},
+	} {
+		for _, value := range []string{c.value, ""} {
+			shown := i.Command(t, 0, append(strings.Fields(c.command), c.flag, value, "--json")...)
+			if strings.Contains(shown, c.value) != (value != "") {
+				t.Errorf("inboxd %s %s %q prints %s", c.command, c.flag, value, shown)
+			}
+		}
 	}
 }
 

@@ -34,7 +34,10 @@ func TestSendSignsEverySheet(t *testing.T) {
 				t.Parallel()
 				p, _ := catalog.Provider(name)
 				// One variant is enough: the tests of package providers try them all.
-				create := []string{"sources", "create", name, "--provider", name, "--mock", "--variant", p.VariantNames()[0]}
+				create := []string{"sources", "create", name, "--provider", name, "--mock"}
+				if variant := p.VariantNames()[0]; variant != "" {
+					create = append(create, "--variant", variant)
+				}
 				if settings[name] != "" {
 					create = append(create, "--settings", settings[name])
 				}

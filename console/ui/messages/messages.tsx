@@ -21,7 +21,7 @@ import { maxLiveRows, useTail, withUpdates } from './stream'
 type Message = Schemas['Message']
 
 export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
-  const q = (name: string) => query.get(name) ?? undefined
+  const q = (name: string) => query.get(name) || undefined // the API refuses an empty filter
   const set = (change: Filter) => {
     // A key lookup searches all messages, so setting a key clears the filters, and setting a filter clears the key.
     const next = new URLSearchParams(change['key'] ? '' : query)
@@ -35,7 +35,6 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
 
   const by = (Object.keys(searches) as By[]).find(k => q(k) !== undefined)
   const filter: Filter = Object.fromEntries(listFilters.map(k => [k, q(k)]))
-  for (const { name } of keys) filter[name] ||= undefined // the API refuses an empty key in actions
   // A source or a handler says whether notices are wanted.
   const offersNotices = by !== 'key' && q('source') === undefined && q('handler') === undefined
   if (offersNotices && q('notices') !== 'true') filter['notices'] = 'false'

@@ -37,8 +37,9 @@ type World struct {
 	Token string
 	Pool  *pgxpool.Pool // for the test's own queries
 
-	Program  string // the binary that StartProcess runs; by default this build
-	Stranded bool   // the test has planted stranded deliveries, so their repair is no failure
+	Program  string   // the binary that StartProcess runs; by default this build
+	Env      []string // further variables for StartProcess
+	Stranded bool     // the test has planted stranded deliveries, so their repair is no failure
 }
 
 // NewWorld returns a world on a new database.

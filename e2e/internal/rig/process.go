@@ -52,6 +52,7 @@ func (w *World) StartProcess(t testing.TB, public, admin string, args ...string)
 		"--admin-listen", admin,
 	}, args...)...)
 	p.Cmd.Env = append(os.Environ(), AsInboxd+"=1", "INBOXD_SECRET_KEYS="+SecretKeys)
+	p.Cmd.Env = append(p.Cmd.Env, w.Env...)
 	p.Cmd.Stderr = p.stderr
 	if err := p.Cmd.Start(); err != nil {
 		t.Fatal(err)

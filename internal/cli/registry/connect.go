@@ -20,7 +20,7 @@ type ConnectCommand struct {
 	AppURL      string            `name:"to" required:"" type:"url" placeholder:"URL" help:"URL at which your app takes the provider's webhooks."`
 	SecretFile  []string          `placeholder:"F" help:"File with the provider's secret, which your app also has; - reads standard input. You can add the secret later."`
 	Name        string            `placeholder:"NAME" help:"Name of the source and the handler. The default is the provider's."`
-	Source      string            `nonempty:"" placeholder:"NAME" help:"Existing source, to which only a handler is added, such as for a second app."`
+	Source      string            `placeholder:"NAME" help:"Existing source, to which only a handler is added, such as for a second app."`
 	Variant     *string           `placeholder:"V" help:"Kind of webhook, if inboxd providers show lists several. The default is the recommended one."`
 	Settings    string            `placeholder:"JSON" help:"Settings that the provider requires, as a JSON object."`
 	KeepPath    *bool             `help:"Accept a further path, such as a payment's id, and append it to --to."`

@@ -113,8 +113,8 @@ func (cmd *handlersGet) Run(ctx context.Context, c *cli.IO) error {
 // API's request types; see withFlags.
 type handlerFlags struct {
 	MessageTypes      []string `name:"type" placeholder:"GLOB" help:"Message types that the handler receives, as names or globs such as order.*."`
-	Expression        *string  `placeholder:"CEL" help:"CEL expression that a message must also match, such as 'body.amount >= 10000'. An empty value removes it. Test it with inboxd handlers try."`
-	Format            *string  `placeholder:"SERVICE" help:"Send inboxd's notices in the format of slack, teams, discord or pagerduty. Use it with --source inboxd and --to-file. An empty value removes it."`
+	Expression        *string  `allowempty:"" placeholder:"CEL" help:"CEL expression that a message must also match, such as 'body.amount >= 10000'. An empty value removes it. Test it with inboxd handlers try."`
+	Format            *string  `allowempty:"" placeholder:"SERVICE" help:"Send inboxd's notices in the format of slack, teams, discord or pagerduty. Use it with --source inboxd and --to-file. An empty value removes it."`
 	Concurrency       *int     `placeholder:"N" help:"Maximum number of concurrent requests that each inboxd instance sends to the handler."`
 	MaxConcurrency    *int     `placeholder:"N" help:"Let that rise up to N while the handler keeps up; 0 is off."`
 	RateLimit         *float64 `placeholder:"N" help:"Maximum delivery attempts per second, across all inboxd instances; 0 means no limit."`
@@ -136,15 +136,15 @@ type handlerFlags struct {
 	BreakerPause      *string  `placeholder:"D" help:"How long an open circuit breaker waits before each trial attempt."`
 	CredentialsFile   string   `placeholder:"F" help:"JSON file with the credentials that inboxd presents to the handler (headers, bearer, basic, oauth2, tls); - reads standard input. They replace all earlier ones. The content {} removes them."`
 
-	Transform          *string `placeholder:"CEL" help:"CEL expression that builds the JSON body to send, such as '{\"id\": body.id}'. An empty value removes it. Test it with inboxd handlers try --transform."`
+	Transform          *string `allowempty:"" placeholder:"CEL" help:"CEL expression that builds the JSON body to send, such as '{\"id\": body.id}'. An empty value removes it. Test it with inboxd handlers try --transform."`
 	AsProvider         *bool   `help:"Send each attempt as the provider would send it now: with its query, and signed again with the source's secret. Use it for an app that checks the provider's signature, password or token itself."`
-	SignedURL          *string `placeholder:"URL" help:"With --as-provider, the URL that the app expects in the signature of a provider that signs its URL, such as Twilio or Square. The default is the handler's URL. An empty value removes it."`
+	SignedURL          *string `allowempty:"" placeholder:"URL" help:"With --as-provider, the URL that the app expects in the signature of a provider that signs its URL, such as Twilio or Square. The default is the handler's URL. An empty value removes it."`
 	TypeInURL          *bool   `help:"Replace {type} in the path of the handler's URL by each message's type, for an app with a route for each topic."`
 	KeepAnswers        *bool   `help:"Store the first KB of successful HTTP responses too, to find errors that an app sends with the status 200."`
 	CheckAnswer        *bool   `help:"With --as-provider, retry a 200 whose body asks the provider for a resend."`
 	Pull               *bool   `help:"Let workers fetch its deliveries through the API, instead of --to."`
 	PullEvery          *string `placeholder:"D" help:"With --pull, how often the workers come, such as 24h. Deliveries may wait that long before the handler counts as failing. 0s means all the time."`
-	DefaultContentType *string `placeholder:"TYPE" help:"Content-Type to send to the handler for messages that arrived without one."`
+	DefaultContentType *string `allowempty:"" placeholder:"TYPE" help:"Content-Type to send to the handler for messages that arrived without one. An empty value removes it."`
 
 	Delay       *string  `placeholder:"D" help:"How long the first attempt waits after a message arrives, such as 5s; at most 24h. Replays and an operator's retries don't wait."`
 	LatestOnly  *bool    `help:"Of the waiting deliveries with one source, tenant, type and object, send only the newest. This suits only events that carry a whole state, so --type must name each type, without globs."`

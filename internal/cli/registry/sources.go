@@ -148,7 +148,7 @@ type sourceFlags struct {
 	BodyLimit     *int64   `placeholder:"N" help:"Maximum body size in bytes. 0 uses the server's limit, or the provider's known maximum if that is larger."`
 	Enabled       *bool    `negatable:"" help:"Whether the source accepts messages."`
 
-	PublicURL      *string  `type:"url" placeholder:"URL" help:"Exact URL that the provider calls, if it is not the server's --public-url followed by /in/{source}."`
+	PublicURL      *string  `allowempty:"" type:"url" placeholder:"URL" help:"Exact URL that the provider calls, if it is not the server's --public-url followed by /in/{source}. An empty value removes it."`
 	AnswerDeadline *string  `placeholder:"D" help:"Respond with 503 if a message isn't stored within this time, such as 2500ms. Set it slightly below the provider's timeout. 0s uses the provider's default."`
 	RateLimit      *float64 `placeholder:"N" help:"Maximum requests per second that each inboxd instance accepts for the source. Further requests get a 503. 0 means no limit."`
 	RateBurst      *int     `placeholder:"N" help:"Number of requests that may arrive in a burst despite --rate-limit; 0 allows one second's worth."`
@@ -160,7 +160,7 @@ type sourceFlags struct {
 	LookupKeys   []string `name:"lookup-key" aliases:"lookup-keys" sep:"none" placeholder:"TEMPLATE" xor:"lookup" help:"A value by which inboxd lookup finds the source's messages, such as {json:data.object.metadata.order_id}. Repeat the flag for several keys. The list replaces the previous one. inboxd providers show suggests keys."`
 	NoLookupKeys bool     `xor:"lookup" help:"Remove the lookup keys."`
 
-	TenantKey *string `placeholder:"TEMPLATE" help:"Where a message names its tenant, such as {header:X-Shopify-Shop-Domain}. A handler's --tenant-rate applies to each tenant. An empty value removes it."`
+	TenantKey *string `allowempty:"" placeholder:"TEMPLATE" help:"Where a message names its tenant, such as {header:X-Shopify-Shop-Domain}. A handler's --tenant-rate applies to each tenant. An empty value removes it."`
 
 	IgnoreUnrouted []string `sep:"none" placeholder:"GLOB" xor:"unrouted" help:"Don't warn when no handler subscribes to messages of this type. Repeat the flag for several types. The list replaces the previous one."`
 	ReportUnrouted bool     `xor:"unrouted" help:"Clear the --ignore-unrouted list, so that all messages without a handler are reported again."`
@@ -177,7 +177,7 @@ type sourceFlags struct {
 	NewPathToken  bool     `xor:"path-token" help:"Generate a secret token that must be the last segment of the source's URL. It is printed only once."`
 	PathTokenFile string   `xor:"path-token" placeholder:"F" help:"File with a secret token that must be the last segment of the source's URL; - reads standard input."`
 	NoPathToken   bool     `xor:"path-token" help:"Stop requiring a secret token in the source's URL."`
-	Username      *string  `placeholder:"U" help:"Require HTTP basic authentication with this user name. An empty value turns it off."`
+	Username      *string  `allowempty:"" placeholder:"U" help:"Require HTTP basic authentication with this user name. An empty value turns it off."`
 	PasswordFile  string   `placeholder:"F" help:"File that contains the password for HTTP basic authentication; - reads standard input."`
 	Overlap       *string  `placeholder:"D" help:"How long the old path token or password stays valid after you replace it. The default is 24h."`
 }

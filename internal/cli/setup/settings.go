@@ -38,7 +38,7 @@ type Command struct {
 	AlertURL     string `type:"url" placeholder:"URL" help:"Where to send incidents: a webhook of Slack, Microsoft Teams or Discord, or PagerDuty's integration key. Other URLs get notices as JSON."`
 	AlertFormat  string `placeholder:"FORMAT" help:"Format for an --alert-url at another host, such as slack for Mattermost."`
 	HeartbeatURL string `type:"url" placeholder:"URL" help:"URL to call every minute, at a service that raises the alarm when the calls stop."`
-	EnvFile      string `nonempty:"" placeholder:"FILE" help:"Settings file to create or change. The default is /etc/inboxd/env if the package is installed, and otherwise ~/.local/state/inboxd/env."`
+	EnvFile      string `placeholder:"FILE" help:"Settings file to create or change. The default is /etc/inboxd/env if the package is installed, and otherwise ~/.local/state/inboxd/env."`
 
 	folder string            // for the key and the spool
 	file   envfile.File      // as it was before this run

@@ -61,6 +61,9 @@ completion in bash, zsh or fish for commands, flags, and the names of sources, h
 	}
 	page.WriteString("\n## Output\n\nTables show [statuses](operating.md#statuses) as words in a terminal, " +
 		"and as the API's values in a pipe or a file.\n")
+	empty := "A command refuses an empty argument or flag with status 2, so an unset variable in a script can't select " +
+		"everything. The exceptions are the flags whose description says what an empty value removes."
+	fmt.Fprintf(&page, "\n## Empty values\n\n%s\n", wrapped(empty, pageWidth, ""))
 	times := cli.TimeForms + " The command prints how it interpreted the time."
 	fmt.Fprintf(&page, "\n## Times\n\n%s\n", wrapped(times, pageWidth, ""))
 	page.WriteString("\n## Shared flags\n\nEach command links to the topics whose flags it accepts, with any " +

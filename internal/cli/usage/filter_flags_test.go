@@ -63,11 +63,6 @@ func TestEveryRepeatedFlagIsNoticed(t *testing.T) {
 			if (err != nil) != refused || strings.Contains(warnings, name+" is given") == refused {
 				t.Errorf("%q and another value get %q and %v, want a refusal: %t", words, warnings, err, refused)
 			}
-			if flag.Name == "tenant" {
-				if _, err := checked(t, parser, append(words[:len(words)-1], name, "")...); err == nil {
-					t.Errorf("%s accepts an empty tenant", cli.CommandLineOf(command))
-				}
-			}
 		}
 	}
 }
@@ -89,10 +84,9 @@ func TestDoubtfulArguments(t *testing.T) {
 		{line: "messages list --message-id evt_1+", warning: "white space"},
 		{line: "sources change s --ignore-unrouted a,b", warning: "looks like a list"},
 		{line: "tokens create t --source a,+b", warning: "white space"},
-		{line: "messages export --type=", warning: "--type is empty"},
-		{line: "deliveries list --biz-key=", warning: "--biz-key is empty"},
-		{line: "quarantine list --refused-for=", warning: "--refused-for is empty"},
-		{line: "audit --actor=", warning: "--actor is empty"},
+		{line: "handlers change h --type= --type a", refused: true},
+		{line: "handlers change h --type ,a", refused: true},
+		{line: "tokens list --database-url +", refused: true},
 		{line: "spool discard --source a --reason=", refused: true},
 		{line: "handlers change h --expression="},
 	} {

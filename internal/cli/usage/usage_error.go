@@ -37,5 +37,5 @@ func ReportUsageError(stderr io.Writer, node *kong.Node, err error) int {
 
 // CheckArguments refuses or warns of the arguments that would otherwise be ignored.
 func CheckArguments(k *kong.Context, stderr io.Writer) error {
-	return cmp.Or(checkRepeats(k, stderr), checkEmptyValues(k, stderr), checkLists(cli.Selected(k), stderr))
+	return cmp.Or(checkRepeats(k, stderr), checkEmptyValues(k), checkLists(cli.Selected(k), stderr))
 }

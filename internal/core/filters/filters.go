@@ -9,7 +9,6 @@
 //	stored    the field of inbox.Filter, if its name differs; "-" if the value needs its own conversion
 //	key       the value is compared as inbox.StoredKey returns it
 //	personal  the value can be personal data, so an erasure keeps it only while it runs
-//	nonempty  lists refuse an empty value too, instead of ignoring it
 package filters
 
 import (
@@ -31,7 +30,7 @@ type Common struct {
 	MessageID     *string    `api:"message_id" personal:"" placeholder:"ID" help:"Filter by the ID that the provider gave the message."`
 	BizKey        *string    `api:"biz_key" key:"" personal:"" placeholder:"KEY" help:"Filter by business key, which identifies the business event that a message reports."`
 	OrderingKey   *string    `api:"ordering_key" key:"" personal:"" placeholder:"KEY" help:"Filter by ordering key, which identifies the object that a message is about, such as an order."`
-	Tenant        *string    `api:"tenant" key:"" nonempty:"" placeholder:"TENANT" help:"Filter by tenant, which is the value of the source's tenant key."`
+	Tenant        *string    `api:"tenant" key:"" placeholder:"TENANT" help:"Filter by tenant, which is the value of the source's tenant key."`
 	From          *time.Time `api:"from" placeholder:"TIME" help:"Select only what was received at or after this time."`
 	To            *time.Time `api:"to" placeholder:"TIME" help:"Select only what was received before this time."`
 	DeliveredFrom *time.Time `api:"delivered_from" placeholder:"TIME" help:"Select only what a handler accepted at or after this time. With --handler, only that handler counts."`

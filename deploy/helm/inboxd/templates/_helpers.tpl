@@ -175,6 +175,12 @@ env:
   {{- end }}
   - {{ toJson . }}
   {{- end }}
+  {{- /* inboxd refuses an empty flag, so an empty setting becomes a variable. */}}
+  {{- range $name, $value := .settings }}
+  {{- if not (include "inboxd.flagValue" $value) }}
+  - {name: INBOXD_{{ upper $name | replace "-" "_" }}, value: ""}
+  {{- end }}
+  {{- end }}
 {{- with $values.envFrom }}
 envFrom: {{- toYaml . | nindent 2 }}
 {{- end }}

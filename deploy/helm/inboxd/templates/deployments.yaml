@@ -54,7 +54,8 @@ spec:
           {{- $_ := set $secrets $variable (dict "secret" $bucket.secret "key" (get $bucket $field | default $variable)) }}
           {{- end }}
           {{- end }}
-          {{- include "inboxd.container" (dict "root" $ "secrets" $secrets "mounts" $mounts) | nindent 10 }}
+          {{- $container := dict "root" $ "secrets" $secrets "mounts" $mounts "settings" $d.settings }}
+          {{- include "inboxd.container" $container | nindent 10 }}
           args:
             - serve
             - "--roles={{ join "," $d.roles }}"
@@ -64,7 +65,9 @@ spec:
             - "--apply=/etc/inboxd/apply/inboxd.yaml"
             {{- end }}
             {{- range $name, $value := $d.settings }}
-            - {{ printf "--%s=%s" $name (include "inboxd.flagValue" $value) | quote }}
+            {{- with include "inboxd.flagValue" $value }}
+            - {{ printf "--%s=%s" $name . | quote }}
+            {{- end }}
             {{- end }}
           ports:
             {{- if has "ingest" $d.roles }}
