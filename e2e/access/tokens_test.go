@@ -52,7 +52,7 @@ func TestTokensCommand(t *testing.T) {
 	for _, wrong := range [][]string{
 		{"create", "x", "--expires", "yesterday"},
 		{"create", "x", "--expires", "2020-01-01T00:00:00Z"},
-		{"create", "x", "--source", "[bad"},
+		{"create", "x", "--source", "[bad", "--handler", "*"},
 	} {
 		command(1, wrong...)
 	}

@@ -213,7 +213,7 @@ func TestPullTokens(t *testing.T) {
 			}
 		}
 	}
-	team := rig.Operators{URL: w.Admin, Token: create(0, "team", "--role", "admin", "--source", "team-*")}
+	team := rig.Operators{URL: w.Admin, Token: create(0, "team", "--role=admin", "--source=team-*", "--handler=*")}
 	if status, err := team.Call(t.Context(), http.MethodPost, "/handlers/worker/pull", nil, nil); status != 403 {
 		t.Errorf("a poll with a token for other sources = %d, %v; want 403", status, err)
 	}

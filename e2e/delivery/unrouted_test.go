@@ -124,7 +124,7 @@ func TestNothingIsAcceptedWithoutARow(t *testing.T) {
 	if got := post("shop", "m1"); got != http.StatusOK || rows() != 2 { // a message and its key
 		t.Errorf("enabled again: %d and %d rows; what was refused before must be taken", got, rows())
 	}
-	i.Call(t, http.MethodDelete, "/sources/shop", nil, nil)
+	i.Call(t, http.MethodDelete, "/sources/shop?discard_unfinished=true", nil, nil)
 	for _, id := range []string{"m1", "m2"} {
 		if got := post("shop", id); got != http.StatusNotFound || rows() != 2 {
 			t.Errorf("a deleted source: %d and %d rows", got, rows())
@@ -148,7 +148,7 @@ func TestNothingIsAcceptedWithoutARow(t *testing.T) {
 		if round%2 == 0 {
 			i.Call(t, http.MethodPatch, "/sources/shop", map[string]any{"enabled": false}, nil)
 		} else {
-			i.Call(t, http.MethodDelete, "/sources/shop", nil, nil)
+			i.Call(t, http.MethodDelete, "/sources/shop?discard_unfinished=true", nil, nil)
 		}
 		rig.Eventually(t, "messages are refused", func() bool { return refused() > before+20 })
 		if round%2 == 0 {
