@@ -269,26 +269,33 @@ func (cmd *handlersChange) Run(ctx context.Context, c *cli.IO) error {
 
 type handlersDelete struct {
 	cli.RemoteFlags
-	Name string `arg:""`
+	Name              string `arg:""`
+	DiscardUnfinished bool   `help:"Delete the handler even if it has a backlog. Its unfinished deliveries are discarded."`
 }
 
 func (cmd *handlersDelete) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
 	stats, _ := client.Read[client.Stats](api.GetStats(ctx, nil)) // without a count, the advice is printed anyway
-	if _, err := client.Read[struct{}](api.DeleteHandler(ctx, cmd.Name)); err != nil {
+	discard := client.DiscardUnfinished(cmd.DiscardUnfinished)
+	if _, err := client.Read[struct{}](api.DeleteHandler(ctx, cmd.Name, discard)); err != nil {
 		return err
 	}
+
 	discarded := "Any unfinished deliveries are discarded."
 	at := slices.IndexFunc(stats.Handlers, func(h client.HandlerStats) bool { return h.Handler == cmd.Name })
 	if at >= 0 {
 		unfinished := status.BacklogSum(stats.Handlers[at].Backlog)
-		if unfinished.Count == 0 {
+		switch {
+		case unfinished.Count == 0:
 			return nil
+		case cmd.DiscardUnfinished:
+			discarded = "Unfinished deliveries that are discarded: " + cli.FormatCount(unfinished) + "."
+		default:
+			discarded = "Attempts in flight may finish. Deliveries that stay unfinished are discarded."
 		}
-		discarded = "Unfinished deliveries that are discarded: " + cli.FormatCount(unfinished) + "."
 	}
 	fmt.Fprintf(c.Err, "%s Their messages are kept for at least a week. To send them to a new handler, don't delete "+
-		"their source. Give the handler another name, and run:\n    %s\n",
-		discarded, tally.ReplayDiscards(cmd.Name, false))
+		"their source, and run:\n    %s\nIf the new handler has the same name:\n    %s\n",
+		discarded, tally.ReplayDiscards(cmd.Name, false), tally.ReplayDiscards(cmd.Name, true))
 	return nil
 }
 

@@ -427,12 +427,14 @@ func endOfFormerURL(s client.Source) string {
 
 type sourcesDelete struct {
 	cli.RemoteFlags
-	Name string `arg:""`
+	Name              string `arg:""`
+	DiscardUnfinished bool   `help:"Delete the source even if its quarantine has authentic requests. They can never be delivered afterwards."`
 }
 
 func (cmd *sourcesDelete) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
 	handlers := signingBacklogs(ctx, api, cmd.Name)
-	if _, err := client.Read[struct{}](api.DeleteSource(ctx, cmd.Name)); err != nil {
+	discard := client.DiscardUnfinished(cmd.DiscardUnfinished)
+	if _, err := client.Read[struct{}](api.DeleteSource(ctx, cmd.Name, discard)); err != nil {
 		return err
 	}
 	fmt.Fprintln(c.Err, "Its messages are kept, but a handler of a new source with this name won't get them.")
