@@ -12,7 +12,6 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/connect"
-	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/internal/lib/mocksecret"
 )
@@ -59,9 +58,12 @@ func (s *server) CreateSource(
 	applySettings(inbox.SourceSettings(source), in)
 	s.setDefaultVariant(source)
 	source.QueryInID = true
-	var err error
-	if source.Retention, err = inbox.DefaultRetention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); err != nil {
-		return nil, orInvalid(err)
+	changeRetention, err := s.prepareRetention(ctx, in.MessageDays, in.OutcomeDays, in.KeyDays)
+	if err != nil {
+		return nil, err
+	}
+	if source.Retention, err = changeRetention(inbox.DefaultRetention); err != nil {
+		return nil, err
 	}
 	if in.Name == inbox.OwnSource {
 		return nil, &apiError{
@@ -121,8 +123,7 @@ func (s *server) CreateSource(
 	}
 	s.reload(ctx)
 	shown := s.sourcesWithHealth(ctx, source)[0]
-	shown.Warnings = slices.Concat(shown.Warnings, s.sqsSourceWarnings(ctx, source),
-		s.passOn(retention.LongPeriodWarnings(inbox.DefaultRetention, source.Retention)))
+	shown.Warnings = slices.Concat(shown.Warnings, s.sqsSourceWarnings(ctx, source))
 	return CreateSource201JSONResponse(shown), nil
 }
 
@@ -204,6 +205,10 @@ func (s *server) changeSource(
 	if err != nil {
 		return nil, err
 	}
+	changeRetention, err := s.prepareRetention(ctx, in.MessageDays, in.OutcomeDays, in.KeyDays)
+	if err != nil {
+		return nil, err
+	}
 	by := actor(ctx)
 	var before inbox.Source
 	source, err := s.cfg.Store.ChangeSource(ctx, by, request.Name, func(source *inbox.Source, now time.Time) error {
@@ -214,8 +219,8 @@ func (s *server) changeSource(
 		before = *source
 		applySettings(inbox.SourceSettings(source), in)
 		var err error
-		if source.Retention, err = before.Retention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); err != nil {
-			return orInvalid(err)
+		if source.Retention, err = changeRetention(before.Retention); err != nil {
+			return err
 		}
 		if urlChanged(source.Queue, before.Queue, before.SecretQueue) {
 			if !before.Credentials.Empty() && in.Credentials == nil {

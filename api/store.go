@@ -33,6 +33,8 @@ type SourceStore interface {
 	// QueueStates returns the state of each queue that an enabled source within reach reads.
 	QueueStates(ctx context.Context, within *inbox.Reach) ([]inbox.QueueState, error)
 	Source(ctx context.Context, name string) (*inbox.Source, error)
+	// LockTable returns the facts that limit a source's retention.
+	LockTable(ctx context.Context) (inbox.LockTable, error)
 	CreateSource(ctx context.Context, by inbox.Actor, s *inbox.Source) error
 	// ChangeSource calls change with the source and stores the result, unless change fails. The update is atomic.
 	ChangeSource(

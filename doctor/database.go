@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/lib/grants"
 )
 
@@ -239,7 +238,7 @@ func (e *examination) growth(s *inbox.System, sources []*inbox.Source) {
 	}
 	of := sources[i].Name
 	e.report(severityNote, "kept_forever", "The messages of the source "+of+" are kept forever.",
-		fmt.Sprintf("The disk will eventually fill up. inboxd's tables use %s, of which %s was added yesterday. %s",
-			formatBytes(all), formatBytes(day), retention.LongPeriodRisk),
+		fmt.Sprintf("The disk will eventually fill up. inboxd's tables use %s, of which %s was added yesterday.",
+			formatBytes(all), formatBytes(day)),
 		fmt.Sprintf("inboxd sources change %s --message-days %d", of, inbox.DefaultRetention.MessageDays)).Source = of
 }

@@ -14,37 +14,6 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-func TestALongPeriodGetsAWarning(t *testing.T) {
-	t.Parallel()
-	const risk = "max_locks_per_transaction"
-	i := rig.NewWorld(t).Start(t)
-	for _, step := range []struct {
-		command string
-		warns   bool
-	}{
-		{"sources create year --provider stripe --mock --message-days 365 --outcome-days 365 --key-days 0", false},
-		{"sources create shop --provider stripe --mock --outcome-days 366 --key-days 0", true},
-		{"sources change shop --body-limit 2048", false},
-		{"sources change shop --message-days 0 --outcome-days 0", true},
-		{"sources change shop --message-days 30", false},
-	} {
-		output := i.Command(t, 0, strings.Fields(step.command)...)
-		if strings.Contains(output, "Warning: Keeping data") != step.warns {
-			t.Errorf("%s prints %s", step.command, output)
-		}
-	}
-
-	const file = `sources: [{name: kept, provider: none, message_days: %d, outcome_days: %[1]d, key_days: 0}]`
-	applyText(t, i, 0, fmt.Sprintf(file, 2555), "", risk)
-	if again := applyText(t, i, 0, fmt.Sprintf(file, 2555), ""); strings.Contains(again, risk) {
-		t.Errorf("an unchanged apply warns: %s", again)
-	}
-	applyText(t, i, 0, fmt.Sprintf(file, 0), "", risk)
-	if report := fmt.Sprint(i.Findings(t)); !strings.Contains(report, risk) {
-		t.Errorf("kept_forever doesn't name the risk: %s", report)
-	}
-}
-
 func TestANewLookupKeyNamesThoseItDrops(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)

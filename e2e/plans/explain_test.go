@@ -21,6 +21,8 @@ var explainAll = map[string]string{
 	"auto_explain.log_analyze": "on", "auto_explain.log_timing": "off",
 	"auto_explain.log_settings": "on", "auto_explain.log_format": "json", "allow_in_place_tablespaces": "on",
 	"track_counts": "off", // or the leader's VACUUM would correct the statistics
+
+	"max_locks_per_transaction": "256", // a source keeps its messages forever
 }
 
 // byTest marks the test's own statements, which aren't judged.

@@ -49,6 +49,7 @@ func sharedServer(ctx context.Context) (string, error) {
 	}
 	shared := maps.Clone(settings)
 	shared["max_connections"] = "600"
+	shared["max_locks_per_transaction"] = "128" // lets a source keep its messages forever
 	// Don't stop it here. It outlives this process, and the supervisor stops it when the run ends.
 	c, err := devpg.Start(ctx, devpg.Options{Dir: dir, Settings: shared, Database: "postgres"})
 	if err != nil {

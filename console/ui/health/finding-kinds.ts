@@ -95,6 +95,7 @@ const kinds: Record<string, [title: string, noun?: string]> = {
   database_read_only: ['The database is read-only'],
   connections_refused: ['The database refuses connections'],
   connections_short: ['Connections are running out'],
+  locks_short: ['Locks are running out'],
   pool_full: ['The pooler’s pool is full'],
   pooler: ['inboxd connects through a pooler'],
   rights_missing: ['The database role lacks privileges'],
