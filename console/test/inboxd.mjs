@@ -129,7 +129,7 @@ export class Inboxd {
 
   /** send posts a correctly signed message to a source. */
   async send(source, ...flags) {
-    return await this.run('send', source, '--to', this.public, ...flags)
+    return await this.run('send', source, '--yes', '--to', this.public, ...flags)
   }
 }
 

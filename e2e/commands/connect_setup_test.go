@@ -124,7 +124,7 @@ func TestUnsignedKindAtTheSecretURL(t *testing.T) {
 	post(path + "x") // a stranger's request isn't counted
 	post(path)
 	await(client.SeverityError, "refused 1 request")
-	i.Expect(t, 0, "send mercadopago")
+	i.Expect(t, 0, "send mercadopago --yes")
 	post(path)
 	i.Quarantined(t, 2)
 	await(client.SeverityNote, "refused 2 requests")

@@ -71,7 +71,7 @@ func TestMessagesWithoutAnOrderingKey(t *testing.T) {
 		i.Shell(t, "inboxd send apple")
 	}
 	wantNote("with ten messages", true)
-	i.Shell(t, "inboxd send dash")
+	i.Shell(t, "inboxd send dash --yes")
 	wantNote("after a sample with a key", true)
 
 	i.Expect(t, 0, "handlers change dash --ordering none")

@@ -37,7 +37,7 @@ func TestWhoGetsASourcesSecret(t *testing.T) {
 	}
 	want := func(after, authorization string) {
 		t.Helper()
-		for _, command := range []string{"sources test shop", "handlers ping app"} {
+		for _, command := range []string{"sources test shop --yes", "handlers ping app"} {
 			i.Expect(t, 0, command)
 			if got := next().Header.Get("Authorization"); got != authorization {
 				t.Errorf("after %s, %s sends the Authorization %q, want %q", after, command, got, authorization)
@@ -77,7 +77,7 @@ func TestWhoGetsASourcesSecret(t *testing.T) {
 	for own, query := range map[string]string{"a=1": "a=1&token=" + token, "token=own&a=1": "token=own&a=1"} {
 		i.Call(t, http.MethodPatch, "/handlers/app",
 			map[string]any{"as_provider": true, "url": to + "?" + own, "credentials": map[string]any{}}, nil)
-		i.Expect(t, 0, "sources test shop")
+		i.Expect(t, 0, "sources test shop --yes")
 		if got := next().URL.RawQuery; got != query {
 			t.Errorf("the query is %s, want %s", got, query)
 		}
@@ -103,7 +103,7 @@ func TestASourcesSecretIsMasked(t *testing.T) {
 		map[string]any{"sources": []string{"shop"}, "as_provider": true, "keep_answers": true})
 	local, next := newRecorder(t, nil)
 	startListen(t, i, i.Token, local, "--as-provider").await(t, "*** stands in its place")
-	i.Expect(t, 0, "sources test shop")
+	i.Expect(t, 0, "sources test shop --yes")
 	if got := next().Header.Get("Authorization"); got != "Basic ***" {
 		t.Errorf("a listener gets the Authorization %q", got)
 	}

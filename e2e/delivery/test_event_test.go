@@ -91,7 +91,7 @@ WHERE o.result = 'DONE' AND m.message_type = 'charge.refunded' AND m.id = $1::te
 		}
 	}
 
-	if text := i.Command(t, 0, "sources", "test", "github"); !strings.HasPrefix(text, "stored as message ") {
+	if text := i.Command(t, 0, "sources", "test", "github", "--yes"); !strings.HasPrefix(text, "stored as message ") {
 		t.Errorf("the command says %q", text)
 	}
 }

@@ -176,7 +176,7 @@ func loseDatabaseAndKey(t *testing.T, r *reader) {
 
 // checkRestoredSource: the source verifies an event with its encrypted secret, and the handler gets it.
 func checkRestoredSource(t *testing.T, r *reader) {
-	rig.WantTexts(t, "inboxd send", r.run(t, "inboxd send shop"), "200 OK")
+	rig.WantTexts(t, "inboxd send", r.run(t, "inboxd send shop --yes"), "200 OK")
 	r.await(t, "inboxd messages list --source shop | grep -c DONE", "3")
 }
 

@@ -111,7 +111,7 @@ func checkCSVRecipe(t *testing.T, r *reader) {
 	for _, value := range riskyCells {
 		r.postStripeEvent(t, "shop", http.StatusOK, value, value, value)
 	}
-	r.run(t, fmt.Sprint("inboxd send shop --type charge.refunded --count ", samples))
+	r.run(t, fmt.Sprint("inboxd send shop --yes --type charge.refunded --count ", samples))
 	r.run(t, blocksOf(readPage(t, "docs/guides/export-csv.md"))[0].commands)
 
 	file := filepath.Join(r.dir, "messages.csv")

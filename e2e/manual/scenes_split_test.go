@@ -62,6 +62,6 @@ func checkMove(t *testing.T, r *reader) {
 
 // sendThroughHAProxy sends an event of the page's shop, and waits until the installation has delivered it.
 func sendThroughHAProxy(t *testing.T, r *reader, installation string) {
-	r.await(t, "inboxd send shopify --env-file ~/inboxd-a/env --to https://hooks.example.com", "200 OK")
+	r.await(t, "inboxd send shopify --yes --env-file ~/inboxd-a/env --to https://hooks.example.com", "200 OK")
 	r.await(t, "inboxd messages list --tenant sample.myshopify.com --profile "+installation, "DONE")
 }

@@ -28,7 +28,7 @@ var startScenes = scenes{
 		replayAsInReadme(t, r)
 		r.run(t, "kill $!\nwait\n"+blocksOf(readPage(t, "README.md"))[0].commands)
 		r.awaitServer(t)
-		r.run(t, "inboxd send stripe")
+		r.run(t, "inboxd send stripe --yes")
 	},
 
 	"tutorial": func(t *testing.T, r *reader) {
@@ -70,7 +70,7 @@ func replayAsInReadme(t *testing.T, r *reader) {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	})
-	r.run(t, "inboxd send payments")
+	r.run(t, "inboxd send payments --yes")
 	r.await(t, "inboxd deliveries list --handler payments", "DONE")
 	r.await(t, "inboxd deliveries list --handler ledger", "FAILED")
 	blocks := blocksOf(readPage(t, "README.md"))

@@ -101,7 +101,7 @@ func TestSetupAgain(t *testing.T) {
 	before := d.Expect(t, 0, `printf '# mine\nSHOP = "whsec_a#$b c"\n' >>state/env; cat state/env`,
 		"INBOXD_CHECK_PUBLIC_URL=true")
 	_, log := serveAsPrinted(t, d, printed)
-	d.Expect(t, 0, `inboxd sources create shop --provider stripe --secret-ref env:SHOP && inboxd send shop &&
+	d.Expect(t, 0, `inboxd sources create shop --provider stripe --secret-ref env:SHOP && inboxd send shop --yes &&
 		inboxd handlers change alerts --timeout 47s`)
 	d.With("INBOXD_SECRET_KEYS="+rig.SecretKeys, "INBOXD_DATABASE_URL=other").Expect(t, 0,
 		`$SETUP --heartbeat-url $CHAT/beat --alert-url $CHAT/hush-2`, "INBOXD_SECRET_KEYS is ignored", "!created")

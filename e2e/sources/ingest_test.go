@@ -441,7 +441,7 @@ func TestStripeSignatureVerifiesAtTheHandler(t *testing.T) {
 	rig.RegisterHandler(t, i, "books", handler.URL, nil)
 	var out bytes.Buffer
 	if status := program.Run(t.Context(), []string{
-		"send", "stripe", "--to", i.Public, "--database-url", w.URL,
+		"send", "stripe", "--yes", "--to", i.Public, "--database-url", w.URL,
 		"--secret-keys", rig.SecretKeys,
 	}, &out, &out, nil); status != 0 {
 		t.Fatalf("inboxd send ended with %d: %s", status, out.String())

@@ -42,8 +42,13 @@ func TestSendSignsEverySheet(t *testing.T) {
 					create = append(create, "--settings", settings[name])
 				}
 				i.Command(t, 0, create...)
-				rig.Local(t, 0, "send", name, "--count=2", "--to", i.Public, "--database-url", w.URL, "--secret-keys",
-					rig.SecretKeys)
+				send := []string{
+					"send", name, "--count=2", "--to", i.Public, "--database-url", w.URL, "--secret-keys", rig.SecretKeys,
+				}
+				if w.Count(t, `SELECT cardinality(secrets) FROM source WHERE name = $1`, name) == 0 {
+					send = append(send, "--yes") // nothing distinguishes it from a real source
+				}
+				rig.Local(t, 0, send...)
 			})
 		}
 	})
@@ -67,16 +72,9 @@ func TestSend(t *testing.T) {
 		return rig.Run(t, append([]string{"send", "--database-url", w.URL, "--secret-keys", rig.SecretKeys}, words...)...)
 	}
 
-	status, out, refused := send("shop", "--type", "charge.refunded")
+	status, out, refused := send("shop", "--type", "charge.refunded", "--yes")
 	if status != 0 || !strings.Contains(out, "200 OK") {
 		t.Fatalf("send ended with %d: %s%s", status, out, refused)
-	}
-	const warning = "isn't a mock source"
-	if !strings.Contains(refused, warning) {
-		t.Errorf("send to a real source doesn't warn: %q", refused)
-	}
-	if _, beside := i.Say(t, 0, "send", "shop", "--count=2"); strings.Count(beside, warning) != 1 {
-		t.Errorf("send through the API doesn't warn once: %q", beside)
 	}
 	i.Command(t, 0, "sources", "create", "mock", "--provider", "stripe", "--mock")
 	_, _, refused = send("mock")

@@ -264,7 +264,9 @@ func TestAccessFromTheCommandLine(t *testing.T) {
 		!strings.Contains(made, "path token, user carrier, from 127.0.0.0/8 ::1/128") {
 		t.Errorf("the new URL and what it needs isn't shown: %s", made)
 	}
-	send := []string{"send", "carrier", "--to", i.Public, "--database-url", w.URL, "--secret-keys", rig.SecretKeys}
+	send := []string{
+		"send", "carrier", "--yes", "--to", i.Public, "--database-url", w.URL, "--secret-keys", rig.SecretKeys,
+	}
 	if sent := inboxd(send...); !strings.Contains(sent, "stored as message") {
 		t.Errorf("sent: %s", sent)
 	}

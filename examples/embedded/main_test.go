@@ -59,7 +59,7 @@ func TestPayment(t *testing.T) {
 	shipping.Start()
 	defer shipping.Close()
 
-	inboxd(t, "send", "payments", "--to=http://"+public, "--database-url="+database, key)
+	inboxd(t, "send", "payments", "--yes", "--to=http://"+public, "--database-url="+database, key)
 	if order := <-told; order != "1001" {
 		t.Errorf("shipping was told of order %q, want 1001", order)
 	}

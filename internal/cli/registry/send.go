@@ -36,7 +36,11 @@ type SendCommand struct {
 	File   string `short:"f" placeholder:"F" help:"Send this file as the body instead of a sample message; - reads standard input."`
 	Count  int    `default:"1" help:"Number of messages to send. Each sample message gets a new ID."`
 	Forge  bool   `help:"Sign with a wrong key, to check that the source responds with 401."`
+	consentFlags
 }
+
+// needsConsent is false for a forged event, which reaches no handler.
+func (cmd *SendCommand) needsConsent() bool { return !cmd.Yes && !cmd.Forge }
 
 // Run sends the test messages, and prints the responses.
 func (cmd *SendCommand) Run(ctx context.Context, c *cli.IO) error {
@@ -51,21 +55,15 @@ func (cmd *SendCommand) Run(ctx context.Context, c *cli.IO) error {
 	if cmd.usesAPI() {
 		prepare = cmd.throughAPI
 	}
-	send, err := prepare(ctx, body)
+	send, err := prepare(ctx, c, body)
 	if err != nil {
 		return err
 	}
-	unexpected, warned := 0, false
+	unexpected := 0
 	for range cmd.Count {
 		answer, err := send()
 		if err != nil {
 			return err
-		}
-		if answer.realSource && answer.Status/100 == 2 && !warned {
-			warned = true
-			fmt.Fprintf(c.Err, "warning: %s isn't a mock source, so its handlers get this made-up event "+
-				"like a real one.\n"+
-				"To test apart from real events: inboxd sources create NAME --provider SHEET --mock\n", cmd.Source)
 		}
 		fmt.Fprintf(c.Out, "%s  %s\n", time.Now().Format(cli.ClockFormat), answer)
 		if answer.asExpected(cmd.Forge) {
@@ -79,13 +77,19 @@ func (cmd *SendCommand) Run(ctx context.Context, c *cli.IO) error {
 	return nil
 }
 
+// sender sends one event.
+type sender func() (SendResult, error)
+
 // throughDatabase returns a function that signs one event with the source's stored secret, and posts it.
-func (cmd *SendCommand) throughDatabase(ctx context.Context, body []byte) (func() (SendResult, error), error) {
+func (cmd *SendCommand) throughDatabase(ctx context.Context, c *cli.IO, body []byte) (sender, error) {
 	verifier, source, err := gateway.LoadVerifier(
 		ctx, cmd.DatabaseURL, &cmd.SecretSettings, &cmd.CatalogSettings, cmd.Source,
 	)
 	if err == nil && cmd.To == "" {
 		cmd.To, err = cmd.listener(ctx)
+	}
+	if err == nil && cmd.needsConsent() && !mocksecret.All(source.Secrets) {
+		err = confirmRealSource(ctx, c, cmd.Source, true)
 	}
 	if err != nil {
 		return nil, err
@@ -106,9 +110,7 @@ func (cmd *SendCommand) throughDatabase(ctx context.Context, body []byte) (func(
 			basic := base64.StdEncoding.EncodeToString([]byte(username + ":" + password.Reveal()))
 			signed.Header.Set("Authorization", "Basic "+basic)
 		}
-		result, err := Post(ctx, cmd.To, signed)
-		result.realSource = !mocksecret.All(source.Secrets)
-		return result, err
+		return Post(ctx, cmd.To, signed)
 	}, nil
 }
 
@@ -140,8 +142,6 @@ type SendResult struct {
 	Duplicate bool
 	text      string // the response body, printed if the request was refused
 	took      time.Duration
-
-	realSource bool // the source is known not to be a mock
 }
 
 func (s SendResult) asExpected(forged bool) bool {

@@ -32,7 +32,7 @@ func (cmd *SendCommand) usesAPI() bool {
 }
 
 // throughAPI returns a function that has the server sign and ingest one event.
-func (cmd *SendCommand) throughAPI(ctx context.Context, body []byte) (func() (SendResult, error), error) {
+func (cmd *SendCommand) throughAPI(ctx context.Context, c *cli.IO, body []byte) (sender, error) {
 	switch {
 	case cmd.To != "" || cmd.Public != "":
 		return nil, cli.UsageError{Err: errors.New("--to and --public-url need --database-url; with a token, " +
@@ -44,6 +44,9 @@ func (cmd *SendCommand) throughAPI(ctx context.Context, body []byte) (func() (Se
 		return nil, cli.UsageError{Err: fmt.Errorf("a body of more than %d KiB needs --database-url", maxAPIEvent>>10)}
 	}
 	api, err := (&cli.RemoteFlags{APIFlags: cmd.APIFlags, Token: cmd.Token}).Connect()
+	if err == nil && cmd.needsConsent() {
+		err = confirmUnlessMock(ctx, c, api, cmd.Source, true)
+	}
 	event := client.SourceTest{MessageType: cli.TextOrNil(cmd.Type)}
 	if body != nil {
 		event.BodyBase64 = new(base64.StdEncoding.EncodeToString(body))
@@ -58,7 +61,6 @@ func (cmd *SendCommand) throughAPI(ctx context.Context, body []byte) (func() (Se
 			Status: tested.ResponseStatus, Message: strings.Join(tested.Messages, ","),
 			Duplicate: tested.Result == client.TestDuplicate,
 			text:      cli.Printable(strings.TrimSpace(tested.ResponseBody)), took: time.Since(started),
-			realSource: tested.Mock != nil && !*tested.Mock,
 		}, err
 	}, err
 }

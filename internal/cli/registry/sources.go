@@ -107,9 +107,15 @@ type sourcesTest struct {
 	Type   *string `placeholder:"T" help:"Message type, such as charge.refunded; by default the sheet's."`
 	Reason *string `placeholder:"TEXT" help:"Reason for this action, recorded in the audit log."`
 	Note   *string `placeholder:"TEXT" help:"Longer note on this action, recorded in the audit log."`
+	consentFlags
 }
 
 func (cmd *sourcesTest) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
+	if !cmd.Yes {
+		if err := confirmUnlessMock(ctx, c, api, cmd.Name, !cmd.JSON); err != nil {
+			return err
+		}
+	}
 	tested, err := client.Read[client.SourceTested](api.TestSource(ctx, cmd.Name, client.SourceTest{
 		MessageType: cmd.Type, Reason: cmd.Reason, Note: cmd.Note,
 	}))
