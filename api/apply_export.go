@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 )
 
 // storedSecret stands for a secret that is stored and can't be shown.
@@ -157,6 +158,7 @@ func handlerDefaults() entry { return settingsEntry(inbox.HandlerSettings(newHan
 // sourceEntry describes a source, with each secret as mask returns it.
 func (s *server) sourceEntry(source *inbox.Source, mask func(inbox.Secret) string) entry {
 	named := *source
+	named.Queue = kafkagroup.Named(source.Queue) // a new source needs a group
 	if s.defaultVariant(source.Provider) != "" { // a new source without a variant may get another one
 		named.Variant = cmp.Or(source.Variant, s.variantOf(source).Name)
 	}

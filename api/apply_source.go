@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 )
 
@@ -27,6 +28,9 @@ func (a *applier) applySource(ctx context.Context, path string, in *NewSource) e
 	var guessed guesses
 	before, err := a.store.Source(ctx, in.Name)
 	if err == nil {
+		if kafkagroup.Missing(before.Queue) && or(in.Queue, "") == kafkagroup.Named(before.Queue) {
+			in.Queue = new(before.Queue) // an export names the group that the source already has
+		}
 		before, guessed, err = a.guardSource(ctx, path, before, in)
 	}
 	if errors.Is(err, inbox.ErrNotFound) {

@@ -265,6 +265,9 @@ func (s *server) changeSource(
 		if err := s.checkSource(ctx, source); err != nil && (!tolerated || !broken.is(err)) {
 			return err
 		}
+		if err := checkGroupNamed(source, before.Queue); err != nil {
+			return err
+		}
 		if err := sharedQueueError(source, rivals); err != nil {
 			return err
 		}

@@ -29,7 +29,7 @@ func (j *Judge) sharedGroup(v *verdict, s *inbox.Source, c kafkagroup.Conflict) 
 			severity = severityWarning
 		}
 	}
-	command := "inboxd sources change " + s.Name + " --queue 'URL&group=" + kafkagroup.Default + "-" + s.Name + "'"
+	command := "inboxd sources change " + s.Name + " --queue 'URL_WITH_ITS_OWN_GROUP'"
 	if !s.Credentials.Empty() {
 		command += " --credentials-file -"
 	}

@@ -45,7 +45,7 @@ func register(r *run) {
 	for _, source := range []string{
 		"shop --provider stripe --secret-file stripe-secret",
 		`forms --provider none --settings {"message_id":["{header:X-Request-Id}"],"ordering_key":"{header:X-Shop}"}`,
-		"kafka --provider queue --queue kafka://$KAFKA?topic=in",
+		"kafka --provider queue --queue kafka://$KAFKA?topic=in&group=inboxd",
 		"nats --provider queue --queue nats://$NATS?stream=in --credentials-file nats.json",
 		"rabbit --provider queue --queue amqp://$RABBIT/?queue=${PREFIX}in --credentials-file rabbit.json",
 		"shared --provider queue --queue amqp://$RABBIT/?queue=${PREFIX}shared --credentials-file rabbit.json",

@@ -404,7 +404,8 @@ func (p *patient) kafkaTopic() (cluster *kfake.Cluster, produce func(n int)) {
 		}
 	}
 	produce(1)
-	p.connect(map[string]any{"provider": "queue", "queue": "kafka://" + cluster.ListenAddrs()[0] + "/?topic=in"})
+	url := "kafka://" + cluster.ListenAddrs()[0] + "/?topic=in&group=erp"
+	p.connect(map[string]any{"provider": "queue", "queue": url})
 	p.await(1, "outcome", `result = 'DONE'`)
 	rig.Eventually(p.T, "its offset is committed", func() bool {
 		const settled = `SELECT count(*) FROM queue_state WHERE lag = 0 AND counted_at IS NOT NULL AND `

@@ -22,7 +22,7 @@ func TestDebeziumRepeats(t *testing.T) {
 	}
 	url, kafka := newTopics(t)
 	w := rig.NewWorld(t)
-	w.Start(t).Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in",
+	w.Start(t).Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in&group=erp",
 		"--settings", string(settings[1]))
 	for _, id := range []string{"1", "1", "2"} {
 		produce(t, kafka, &kgo.Record{Key: []byte("order-7"), Value: []byte("event " + id), Headers: []kgo.RecordHeader{

@@ -51,7 +51,7 @@ func TestQueueToQueue(t *testing.T) {
 	i := w.Start(t)
 	requests := make(chan http.Header, 1)
 	service := rig.NewDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) { requests <- r.Header })
-	i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in",
+	i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in&group=erp",
 		"--settings", `{"message_id": ["{header:Ce-Id}"]}`)
 	rig.RegisterHandler(t, i, "books", service.URL, map[string]any{"sources": []string{"erp"}})
 	i.Command(t, 0, "handlers", "create", "bus", "--source", "erp", "--to", url+"out")
@@ -100,7 +100,7 @@ func TestSkippedMessagesAreReported(t *testing.T) {
 	w := rig.NewWorld(t)
 	i := w.Start(t, rig.Healthy)
 	rig.RegisterHandler(t, i, "pager", rig.NewDownstream(t, nil).URL, map[string]any{"sources": []string{"inboxd"}})
-	i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in")
+	i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in&group=erp")
 	stored := func(n int) {
 		t.Helper()
 		rig.Eventually(t, fmt.Sprintf("%d records are stored", n), func() bool {

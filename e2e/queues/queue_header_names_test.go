@@ -56,7 +56,7 @@ func TestUpgradeKeepsHeaderNames(t *testing.T) {
 			i := rig.WorldAt(t, url).Start(t)
 			topics, kafka := newTopics(t)
 			to, receive := consumerOf(t, tt.system, topics, kafka)
-			i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", topics+"in")
+			i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", topics+"in&group=erp")
 			i.Call(t, http.MethodPatch, "/handlers/"+tt.handler, map[string]any{
 				"url": to + tt.parameter, "sources": []string{"erp"}, "message_types": []string{"*"}, "paused": false,
 				"credentials": map[string]map[string]any{

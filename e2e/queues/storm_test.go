@@ -66,7 +66,7 @@ func newRabbit(t *testing.T) *rig.Broker {
 func newKafka(t *testing.T) *rig.Broker {
 	b := &rig.Broker{
 		Driver: kafka.Driver{},
-		ToIn:   "topic=in", FromIn: "topic=in", ToOut: "topic={message_type}", FromOut: "topic=out",
+		ToIn:   "topic=in", FromIn: "topic=in&group=erp", ToOut: "topic={message_type}", FromOut: "topic=out",
 	}
 	b.Run(t, "kafka")
 	return b
@@ -78,7 +78,7 @@ func newApacheKafka(t *testing.T) *rig.Broker {
 	b.CreateTopic(t, "out", 1, "max.message.bytes="+strconv.Itoa(rig.OutLimit))
 	return &rig.Broker{
 		Driver: kafka.Driver{}, Address: "kafka://" + b.Addr, Kill: b.Kill, Start: b.Start,
-		ToIn: "topic=in", FromIn: "topic=in", ToOut: "topic={message_type}", FromOut: "topic=out&group=test",
+		ToIn: "topic=in", FromIn: "topic=in&group=erp", ToOut: "topic={message_type}", FromOut: "topic=out&group=test",
 	}
 }
 

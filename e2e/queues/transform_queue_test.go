@@ -17,7 +17,7 @@ func TestTransformBetweenQueues(t *testing.T) {
 	t.Parallel()
 	url, kafka := newTopics(t)
 	i := rig.NewWorld(t).Start(t)
-	i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in")
+	i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in&group=erp")
 	i.Command(t, 0, "handlers", "create", "bus", "--source", "erp", "--to", url+"out", "--transform", `{"n": body.id}`)
 	put := &kgo.Record{Key: []byte{0, 42}, Value: []byte(`{"id": 7}`), Headers: []kgo.RecordHeader{
 		{Key: "tenantId", Value: []byte("a")},

@@ -1,5 +1,5 @@
-// Package kafkagroup finds the sources that disturb each other because they share a Kafka consumer group. It compares
-// their settings, and doesn't ask the broker.
+// Package kafkagroup finds a Kafka source's consumer group, and the sources that disturb each other because they share
+// one. It compares their settings, and doesn't ask the broker.
 package kafkagroup
 
 import (
@@ -12,8 +12,32 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 )
 
-// Default is the group of a source whose URL names none. Users' permissions and offsets belong to this name.
+// Default is the group of a stored source whose URL names none. Users' permissions and offsets belong to this name.
 const Default = "inboxd"
+
+// Missing reports whether a source's URL is Kafka's, and names no group.
+func Missing(queue string) bool {
+	u, ok := parse(queue)
+	return ok && u.Query.Get("group") == ""
+}
+
+// Named returns a source's URL with the group Default if its group is Missing. It returns any other URL unchanged.
+func Named(queue string) string {
+	if !Missing(queue) {
+		return queue
+	}
+	address, query, _ := strings.Cut(queue, "?")
+	parameters := slices.DeleteFunc(strings.Split(query, "&"), func(parameter string) bool {
+		parsed, _ := url.ParseQuery(parameter) // parse has checked it
+		return parsed.Has("group")
+	})
+	return address + "?" + strings.Join(append(parameters, "group="+Default), "&")
+}
+
+func parse(queue string) (_ *inbox.QueueURL, isKafka bool) {
+	u, err := inbox.ParseQueueURL(queue)
+	return u, err == nil && (u.Scheme == "kafka" || u.Scheme == "kafka+tls")
+}
 
 // Conflict names the other sources that disturb a source. One source can be in both lists.
 type Conflict struct {
@@ -69,11 +93,8 @@ type member struct {
 }
 
 func memberOf(s *inbox.Source) (member, bool) {
-	if !s.Enabled || s.Queue == "" {
-		return member{}, false
-	}
-	u, err := inbox.ParseQueueURL(s.Queue)
-	if err != nil || (u.Scheme != "kafka" && u.Scheme != "kafka+tls") {
+	u, isKafka := parse(s.Queue)
+	if !s.Enabled || !isKafka {
 		return member{}, false
 	}
 	m := member{
