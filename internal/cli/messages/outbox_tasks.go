@@ -139,6 +139,9 @@ func (cmd *tasksRetry) awaitTasks(ctx context.Context, c *cli.IO, api *client.Cl
 				failure = cli.ExitError(1)
 				continue
 			}
+			if tasks[0].MessageID == "" { // it can only be parked again, and the API refuses an empty filter
+				return fmt.Sprintf("%d not relayed yet", len(tasks)), false, nil
+			}
 			params := &client.ListMessagesParams{Source: &cmd.Source, MessageID: &tasks[0].MessageID}
 			found, err := client.Read[client.MessageList](api.ListMessages(ctx, params))
 			if err != nil || len(found.Items) == 0 {
