@@ -16,6 +16,9 @@ import (
 
 // countQuarantine counts each source's oldest quarantined requests. A deleted source's requests stay until they
 // expire. Queue messages are counted separately, because they never expire.
+//
+// BETWEEN makes PostgreSQL use the source's index. With "=" and one large source, it reads the whole table in the order
+// of its ids for each of the other sources.
 const countQuarantine = `
 WITH share AS MATERIALIZED (SELECT greatest(@least::bigint, @cap / greatest(count(*), 1)) AS n FROM source)
 SELECT q.place, s.name, q.n, q.looked >= share.n, q.oldest
@@ -24,7 +27,8 @@ CROSS JOIN source AS s
 CROSS JOIN LATERAL (
     SELECT @refused AS place, count(*) AS looked, count(*) FILTER (WHERE NOT held) AS n,
            min(received_at) FILTER (WHERE NOT held) AS oldest
-    FROM (SELECT received_at, held FROM quarantine WHERE source_id = s.id ORDER BY id LIMIT share.n) AS r
+    FROM (SELECT received_at, held FROM quarantine
+          WHERE source_id BETWEEN s.id AND s.id ORDER BY source_id, id LIMIT share.n) AS r
     UNION ALL
     SELECT @held, count(*), count(*), min(received_at)
     FROM (SELECT received_at FROM quarantine WHERE source_id = s.id AND held ORDER BY id LIMIT share.n) AS h
