@@ -21,17 +21,17 @@ func checkHandlerDeletion(ctx context.Context, conn pg.Conn, by inbox.Actor, h *
 		return err
 	}
 
-	unfinished, err := delivery.CountUnfinished(ctx, conn, h.ID)
+	hasBacklog, unfinished, err := delivery.HasBacklog(ctx, conn, h.ID)
 	if err != nil {
 		return fmt.Errorf("count unfinished deliveries: %w", pg.MapError(err))
 	}
-	if !unfinished.IsBacklog(h.Paused) {
+	if !hasBacklog {
 		return nil
 	}
 
 	return &inbox.ConflictError{Detail: fmt.Sprintf(
 		"The handler %s has %s. Let it finish them, or discard them: %s",
-		h.Name, counted(unfinished.Total, "unfinished delivery", "unfinished deliveries"), howToDiscard)}
+		h.Name, counted(unfinished, "unfinished delivery", "unfinished deliveries"), howToDiscard)}
 }
 
 // checkSourceDeletion returns a ConflictError if the source's quarantine has authentic requests, unless discard allows

@@ -1,11 +1,16 @@
 package delivery_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/delivery"
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 
@@ -23,19 +28,17 @@ func TestOnlyABacklogPreventsADeletion(t *testing.T) {
 		then                       string
 		refused                    bool
 	}{
-		"idle":                           {},
-		"first attempts in flight":       {inFlight: 3},
-		"slow first attempts":            {inFlight: 3, then: wait},
-		"paused, with attempts":          {inFlight: 3, then: pause},
-		"busy":                           {accepted: 5, inFlight: 3, queued: 5},
-		"hanging":                        {inFlight: 3, queued: 1, refused: true},
-		"more queued than just accepted": {accepted: 5, queued: 6, refused: true},
-		"a burst":                        {accepted: 120, queued: 101, refused: true},
-		"just paused":                    {accepted: 5, queued: 1, then: pause, refused: true},
-		"waiting for a minute":           {accepted: 5, queued: 1, then: wait, refused: true},
-		"delayed":                        {accepted: 5, queued: 1, then: delay, refused: true},
-		"a retry in flight":              {accepted: 5, inFlight: 1, then: retry, refused: true},
-		"an expired lease":               {accepted: 5, inFlight: 1, then: expire, refused: true},
+		"idle":                     {},
+		"first attempts in flight": {inFlight: 3},
+		"slow first attempts":      {inFlight: 3, then: wait},
+		"paused, with attempts":    {inFlight: 3, then: pause},
+		"busy":                     {accepted: 5, inFlight: 3, queued: 1, refused: true},
+		"hanging":                  {inFlight: 3, queued: 1, refused: true},
+		"just paused":              {accepted: 5, queued: 1, then: pause, refused: true},
+		"waiting for a minute":     {accepted: 5, queued: 1, then: wait, refused: true},
+		"delayed":                  {accepted: 5, queued: 1, then: delay, refused: true},
+		"a retry in flight":        {accepted: 5, inFlight: 1, then: retry, refused: true},
+		"an expired lease":         {accepted: 5, inFlight: 1, then: expire, refused: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -53,8 +56,6 @@ func TestOnlyABacklogPreventsADeletion(t *testing.T) {
 			// These times stay recent, however slow the test is.
 			f.Exec(t, `UPDATE delivery SET received_at = now() + interval '1 hour'`)
 			f.Exec(t, `UPDATE delivery SET lease_until = now() + interval '1 hour' WHERE status = 'PROCESSING'`)
-			f.Exec(t, `SELECT make_partition('outcome', ((now() + interval '1 hour') AT TIME ZONE 'UTC')::date)`)
-			f.Exec(t, `UPDATE outcome SET finished_at = now() + interval '1 hour'`)
 			if test.then != "" {
 				f.Exec(t, test.then)
 			}
@@ -66,5 +67,35 @@ func TestOnlyABacklogPreventsADeletion(t *testing.T) {
 				t.Errorf("DeleteHandler = %v, want nil", err)
 			}
 		})
+	}
+}
+
+// takingUp is a connection that lets the handler claim its queue after the first check.
+type takingUp struct {
+	pg.Conn
+	checks int
+	claim  func()
+}
+
+func (c *takingUp) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
+	c.checks++
+	if c.checks == 2 {
+		c.claim()
+	}
+	return c.Conn.QueryRow(ctx, sql, args...)
+}
+
+func TestAPassingQueueIsNoBacklog(t *testing.T) {
+	t.Parallel()
+	f := storetest.New(t)
+	f.MustInsert(t, f.NewMessage("m1"))
+	f.Exec(t, `UPDATE delivery SET received_at = now() + interval '1 hour'`)
+
+	conn := &takingUp{Conn: f.Pool, claim: func() {
+		f.MustClaim(t, 1)
+		f.Exec(t, `UPDATE delivery SET lease_until = now() + interval '1 hour'`)
+	}}
+	if found, _, err := delivery.HasBacklog(t.Context(), conn, f.HandlerID); found || err != nil {
+		t.Errorf("HasBacklog = %t, %v, want false", found, err)
 	}
 }
