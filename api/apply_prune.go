@@ -163,11 +163,14 @@ func (a *applier) prune(ctx context.Context, objects []inbox.Object, handlers []
 	return nil
 }
 
-// pruneHandler deletes a handler, and returns the number of its unfinished deliveries.
+// pruneHandler deletes a handler, and returns the number of its deliveries that are discarded.
 func (a *applier) pruneHandler(ctx context.Context, name string, id int64) (*int64, error) {
 	params := DeleteHandlerParams{DiscardUnfinished: a.in.DiscardUnfinished}
 	if _, err := a.api.DeleteHandler(ctx, DeleteHandlerRequestObject{Name: name, Params: params}); err != nil {
 		return nil, err
+	}
+	if !or(a.in.DiscardUnfinished, false) {
+		return new(int64(0)), nil // it has only attempts in flight, which may finish
 	}
 
 	discarded, err := a.store.UnfinishedDeliveries(ctx, id)

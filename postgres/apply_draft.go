@@ -258,7 +258,7 @@ func (d *Draft) DeleteSource(ctx context.Context, _ inbox.Actor, name string, di
 func (d *Draft) DeleteHandler(ctx context.Context, by inbox.Actor, name string, discard bool) error {
 	h, err := d.Handler(ctx, name)
 	if err == nil {
-		err = checkHandlerDeletion(ctx, d.pool, by, h, discard)
+		err = checkHandlerDryRun(ctx, d.pool, by, h, discard)
 	}
 	if err == nil {
 		delete(d.handlers, name)

@@ -15,20 +15,41 @@ import (
 
 const howToDiscard = "add --discard-unfinished (in the API, discard_unfinished)."
 
-// checkHandlerDeletion returns a ConflictError if the deletion would discard a backlog, unless discard allows that.
-func checkHandlerDeletion(ctx context.Context, conn pg.Conn, by inbox.Actor, h *inbox.Handler, discard bool) error {
+// checkHandlerDeletion returns a ConflictError if the deletion would discard a backlog, unless discard allows that. tx
+// must be the transaction that deletes the handler, and must end soon, because no message is stored until then.
+func checkHandlerDeletion(ctx context.Context, tx pg.Conn, by inbox.Actor, h *inbox.Handler, discard bool) error {
+	if err := checkHandlerDryRun(ctx, tx, by, h, discard); err != nil || discard {
+		return err
+	}
+
+	unfinished, err := delivery.Drain(ctx, tx, h.ID)
+	if err != nil {
+		return fmt.Errorf("wait for queued deliveries: %w", pg.MapError(err))
+	}
+	if unfinished.Stuck+unfinished.Queued > 0 {
+		return backlogError(h, unfinished.Total)
+	}
+	return nil
+}
+
+// checkHandlerDryRun is checkHandlerDeletion without its lock. It expects the handler to start the deliveries that have
+// just arrived.
+func checkHandlerDryRun(ctx context.Context, conn pg.Conn, by inbox.Actor, h *inbox.Handler, discard bool) error {
 	if err := checkDeliveriesInReach(ctx, conn, by, h.ID); err != nil || discard {
 		return err
 	}
 
-	hasBacklog, unfinished, err := delivery.HasBacklog(ctx, conn, h.ID)
+	unfinished, err := delivery.CountUnfinished(ctx, conn, h.ID)
 	if err != nil {
 		return fmt.Errorf("count unfinished deliveries: %w", pg.MapError(err))
 	}
-	if !hasBacklog {
-		return nil
+	if unfinished.Stuck > 0 || (h.Paused && unfinished.Queued > 0) {
+		return backlogError(h, unfinished.Total)
 	}
+	return nil
+}
 
+func backlogError(h *inbox.Handler, unfinished inbox.Count) error {
 	return &inbox.ConflictError{Detail: fmt.Sprintf(
 		"The handler %s has %s. Let it finish them, or discard them: %s",
 		h.Name, counted(unfinished, "unfinished delivery", "unfinished deliveries"), howToDiscard)}

@@ -8,14 +8,14 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
 )
 
 const (
 	// A delivery that has waited for queueTime is not just passing through the queue of a busy handler.
 	queueTime = 5 * time.Second
 
-	// A busy handler's queue is empty only at times, so HasBacklog checks it up to queueChecks times, unless the handler
-	// has more than maxPassing deliveries.
+	// Drain checks a handler's queue up to queueChecks times, unless it has more than maxPassing deliveries.
 	maxPassing    = 2000
 	queueChecks   = 40
 	queueInterval = 25 * time.Millisecond
@@ -24,8 +24,18 @@ const (
 	maxCounted = 100_000
 )
 
-// countUnfinished reads each group of statuses separately, so that each uses its partial index. A delivery is
-// stuck if it has failed, is parked, is delayed, has waited for queueTime, or has an expired lease.
+// Unfinished counts a handler's unfinished deliveries. Those that are neither queued nor stuck are first attempts in
+// flight.
+type Unfinished struct {
+	Total  inbox.Count
+	Queued int64 // they have arrived within queueTime, and wait only for a slot or for the head of their lane
+	Stuck  int64 // they have failed, are parked, are delayed, have waited longer, or have an expired lease
+}
+
+// mayPass reports whether the handler has a queue that it may finish within a moment.
+func (u Unfinished) mayPass() bool { return u.Stuck == 0 && u.Queued > 0 && u.Total.N <= maxPassing }
+
+// countUnfinished reads each group of statuses separately, so that each uses its partial index.
 const countUnfinished = `
 WITH unfinished AS (
     SELECT status = 'PROCESSING' AS claimed,
@@ -40,26 +50,38 @@ WITH unfinished AS (
 )
 SELECT count(*), count(*) FILTER (WHERE NOT stuck AND NOT claimed), count(*) FILTER (WHERE stuck) FROM unfinished`
 
-// HasBacklog reports whether a handler has deliveries other than first attempts in flight, and counts all its unfinished
-// deliveries. If the others have only just arrived, it gives the handler about a second to start them.
-func HasBacklog(ctx context.Context, conn pg.Conn, handler int64) (found bool, total inbox.Count, _ error) {
+// CountUnfinished counts the deliveries that a handler has now.
+func CountUnfinished(ctx context.Context, conn pg.Conn, handler int64) (u Unfinished, err error) {
 	args := pgx.StrictNamedArgs{"handler": handler, "queue_time": queueTime, "most": maxCounted}
+	err = conn.QueryRow(ctx, countUnfinished, pg.Planned, args).Scan(&u.Total.N, &u.Queued, &u.Stuck)
+	u.Total.AtLeast = u.Total.N == maxCounted
+	return u, err
+}
+
+// stopArrivals waits for the inserts in flight, and makes later ones wait until the transaction ends. Those then see
+// the new version of the snapshot, and are routed again. ONLY leaves out the partitions, which a vacuum may hold for
+// minutes. Readers and backups don't conflict with this lock.
+const (
+	limitLockWait = `SELECT set_config('lock_timeout', '1s', true)`
+	stopArrivals  = `LOCK TABLE ONLY inbox_message IN SHARE MODE`
+)
+
+// Drain stops the arrival of all messages until tx ends, gives the handler about a second to start the deliveries that
+// are queued, and counts what is left. So the handler gets no further delivery between the count and the commit.
+func Drain(ctx context.Context, tx pg.Conn, handler int64) (Unfinished, error) {
+	for _, statement := range []string{limitLockWait, stopArrivals} {
+		if _, err := tx.Exec(ctx, statement); err != nil {
+			return Unfinished{}, err
+		}
+	}
+
 	for check := 1; ; check++ {
-		var queued, stuck int64
-		if err := conn.QueryRow(ctx, countUnfinished, pg.Planned, args).Scan(&total.N, &queued, &stuck); err != nil {
-			return false, total, err
+		u, err := CountUnfinished(ctx, tx, handler)
+		if err != nil || !u.mayPass() || check == queueChecks {
+			return u, err
 		}
-		total.AtLeast = total.N == maxCounted
-
-		mayPass := stuck == 0 && queued > 0 && total.N <= maxPassing
-		if !mayPass || check == queueChecks {
-			return stuck+queued > 0, total, nil
-		}
-
-		select {
-		case <-time.After(queueInterval):
-		case <-ctx.Done():
-			return false, total, ctx.Err()
+		if !periodic.Sleep(ctx, queueInterval) {
+			return u, ctx.Err()
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -12,6 +13,7 @@ import (
 	"github.com/inboxd/inboxd/internal/core/delivery"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
+	"github.com/inboxd/inboxd/postgres"
 )
 
 func TestOnlyABacklogPreventsADeletion(t *testing.T) {
@@ -91,11 +93,44 @@ func TestAPassingQueueIsNoBacklog(t *testing.T) {
 	f.MustInsert(t, f.NewMessage("m1"))
 	f.Exec(t, `UPDATE delivery SET received_at = now() + interval '1 hour'`)
 
-	conn := &takingUp{Conn: f.Pool, claim: func() {
+	tx, err := f.Pool.Begin(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = tx.Rollback(t.Context()) }()
+	conn := &takingUp{Conn: tx, claim: func() {
 		f.MustClaim(t, 1)
 		f.Exec(t, `UPDATE delivery SET lease_until = now() + interval '1 hour'`)
 	}}
-	if found, _, err := delivery.HasBacklog(t.Context(), conn, f.HandlerID); found || err != nil {
-		t.Errorf("HasBacklog = %t, %v, want false", found, err)
+	if u, err := delivery.Drain(t.Context(), conn, f.HandlerID); u.Queued+u.Stuck > 0 || err != nil {
+		t.Errorf("Drain = %+v, %v, want only an attempt in flight", u, err)
+	}
+}
+
+// TestNoDeliveryArrivesDuringADeletion: it would be discarded, although the deletion has found no backlog.
+func TestNoDeliveryArrivesDuringADeletion(t *testing.T) {
+	t.Parallel()
+	f := storetest.New(t)
+	inserted := make(chan error, 1)
+	err := f.Apply(t.Context(), func(tx postgres.ApplyTx) error {
+		if err := tx.DeleteHandler(t.Context(), storetest.Operator, "books", false); err != nil {
+			return err
+		}
+
+		go func() {
+			_, err := f.Insert(t.Context(), f.Version, []inbox.Message{f.NewMessage("m1")})
+			inserted <- err
+		}()
+		const waiting = `SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'relation'`
+		for len(inserted) == 0 && f.Value(t, waiting) == 0 {
+			runtime.Gosched()
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := <-inserted; !errors.Is(err, inbox.ErrStaleSnapshot) {
+		t.Errorf("Insert = %v, want ErrStaleSnapshot", err)
 	}
 }
