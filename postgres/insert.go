@@ -154,9 +154,10 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 	params := db.insertParams(version, batch, nil)
 	defer params.free()
 	var stored []inbox.Stored
-	err := db.persist(ctx, func(conn *pgx.Conn) error {
+	isDoubtful := false
+	err := db.persist(ctx, func(conn *pgx.Conn) (err error) {
+		defer func() { isDoubtful = pg.Diagnose(err) == pg.FaultDoubtful }()
 		forgetClaims(batch)
-		var err error
 		switch times := spooledTimes(batch); {
 		case times != nil:
 			stored, err = db.insertSpooled(ctx, db.on(conn), params, batch, times)
@@ -178,6 +179,9 @@ func (db *DB) Insert(ctx context.Context, version int64, batch []inbox.Message) 
 		}
 		return err
 	})
+	if isDoubtful {
+		err = db.blame(ctx, version, batch, err)
+	}
 	if errors.Is(err, inbox.ErrUnavailable) {
 		db.deliveries.ReleaseLater(batch)
 	}

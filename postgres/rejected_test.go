@@ -76,6 +76,34 @@ ALTER TABLE inbox_key ADD FOREIGN KEY (source_id) REFERENCES known NOT VALID`,
 	}
 }
 
+// TestOneRowCanFailAnothersRule: if that counted as an outage, the row would block the spool and fail its whole batch.
+func TestOneRowCanFailAnothersRule(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]string{
+		"a unique index": `CREATE UNIQUE INDEX one_of_type ON inbox_message (message_type, source_id, received_at)`,
+		"a trigger": `
+CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM NEW.message_id::integer; RETURN NEW; END $$;
+CREATE TRIGGER log BEFORE INSERT ON inbox_key FOR EACH ROW WHEN (NEW.message_id = 'm2') EXECUTE FUNCTION log()`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := storetest.New(t)
+			f.Exec(t, change)
+
+			batch := []inbox.Message{f.NewMessage("m1"), f.NewMessage("m2")}
+			batch[0].MessageType = "paid"
+			batch[1].MessageType = "paid"
+			if _, err := f.Insert(t.Context(), f.Version, batch); !errors.Is(err, inbox.ErrRefused) {
+				t.Errorf("Insert = %v, want ErrRefused", err)
+			}
+			f.MustInsert(t, batch[0])
+			if n := f.Value(t, `SELECT count(*) FROM inbox_key`); n != 1 {
+				t.Errorf("%d messages are stored, want only m1", n)
+			}
+		})
+	}
+}
+
 // TestWrongSettingBlamesNoRow: PostgreSQL refuses the connection with a code for an invalid value.
 func TestWrongSettingBlamesNoRow(t *testing.T) {
 	t.Parallel()

@@ -25,7 +25,8 @@ const (
 	FaultTransient         // deadlock, serialization failure or timeout; a retry may help
 	FaultNoPartition       // the day's partition doesn't exist
 	FaultNameTaken
-	FaultPooler // a pooler has switched the session; retry without prepared statements
+	FaultDoubtful // a constraint or a function has failed, for this row or for every row
+	FaultPooler   // a pooler has switched the session; retry without prepared statements
 )
 
 // Diagnose classifies err by its SQLSTATE. An unknown error is FaultUnavailable, which is the safe choice: a sender
@@ -46,6 +47,8 @@ func Diagnose(err error) Fault {
 		return FaultTransient
 	case blamesRow(pgErr):
 		return FaultRefused
+	case mayBlameRow(pgErr):
+		return FaultDoubtful
 	}
 	return FaultUnavailable
 }
@@ -91,6 +94,13 @@ func blamesRow(e *pgconn.PgError) bool {
 		return slices.Contains(sizeRoutines, e.Routine)
 	}
 	return slices.Contains(rowStates, e.Code)
+}
+
+// mayBlameRow reports whether an error is about values, and doesn't come from a sequence that is exhausted or behind.
+func mayBlameRow(e *pgconn.PgError) bool {
+	isAboutValues := strings.HasPrefix(e.Code, "22") || strings.HasPrefix(e.Code, "23")
+	isTakenID := strings.HasSuffix(e.ConstraintName, "_pkey") || e.ConstraintName == "inbox_biz_key_message"
+	return isAboutValues && !isTakenID && e.Code != "2200H" && e.SeverityUnlocalized != "FATAL"
 }
 
 // MapError converts a pgx error to an error of package inbox. It keeps the SQLSTATE and the constraint name. It drops
