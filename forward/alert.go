@@ -200,7 +200,7 @@ func (a *alertAttempt) post(ctx, limited context.Context, body []byte) error {
 	r.ResponseStatus = 0
 	r.ResponseBody = nil
 
-	token, authorization, err := p.authorize(limited)
+	token, authorization, err := p.authorize(limited, h.Timeout)
 	if err != nil {
 		p.auth.tokens.failed(ctx, err, h.Timeout, r)
 		return errInResult

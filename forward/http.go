@@ -171,7 +171,7 @@ func (t *httpTarget) exchange(
 	timer := time.AfterFunc(h.Timeout, func() { cancel(errTimeout) })
 	defer timer.Stop()
 
-	token, authorization, err := p.authorize(limited)
+	token, authorization, err := p.authorize(limited, h.Timeout)
 	if err != nil {
 		p.auth.tokens.failed(ctx, err, h.Timeout, r)
 		return

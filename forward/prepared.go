@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 )
@@ -61,10 +62,13 @@ func (p *prepared) close() {
 }
 
 // authorize returns the Authorization header for an attempt and the OAuth 2 token in it. Either may be "".
-func (p *prepared) authorize(ctx context.Context) (token, authorization string, err error) {
+func (p *prepared) authorize(ctx context.Context, timeout time.Duration) (token, authorization string, err error) {
 	if p.auth.tokens == nil {
 		return "", p.authorization, nil
 	}
+
+	ctx, cancel := context.WithTimeoutCause(ctx, timeout, errTimeout) // the attempt's timer sets no deadline
+	defer cancel()
 	return p.auth.tokens.get(ctx)
 }
 

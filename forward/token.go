@@ -22,6 +22,9 @@ import (
 // tokenTimeout is the time limit of one request to a token endpoint.
 const tokenTimeout = 10 * time.Second
 
+// replacementTimeout takes the place of tokenTimeout while the cached token still serves some messages.
+const replacementTimeout = 2 * time.Second
+
 // tokenSource gets a handler's bearer tokens with the OAuth 2.0 client credentials grant, and caches the latest token
 // until it expires, or until a refused token is due for replacement. Only one fetch runs at a time. Concurrent callers
 // wait for it and share its result.
@@ -152,7 +155,7 @@ func (t *tokenSource) fetch(ctx context.Context, seen int) (*oauth2.Token, error
 		return nil, failed
 	}
 
-	limited, cancel := context.WithTimeout(ctx, tokenTimeout)
+	limited, cancel := context.WithTimeout(ctx, t.fetchLimit(ctx))
 	defer cancel()
 	token, err := t.config.Token(context.WithValue(limited, oauth2.HTTPClient, t.client))
 	if ctx.Err() != nil && err != nil {
@@ -170,7 +173,7 @@ func (t *tokenSource) fetch(ctx context.Context, seen int) (*oauth2.Token, error
 	case err == nil:
 		t.token = token
 		t.standing.replaced(t.clock())
-	case t.token.Valid() && t.standing.authenticates:
+	case t.stillServes():
 		// After a 403 the token may still serve other messages, which the endpoint's failure must not stop.
 		t.standing.postpone(t.clock())
 	default:
@@ -178,6 +181,24 @@ func (t *tokenSource) fetch(ctx context.Context, seen int) (*oauth2.Token, error
 	}
 	return t.token, nil
 }
+
+// fetchLimit returns the time that a fetch may take. If the cached token still serves some messages, their attempts
+// must have time left to use it.
+func (t *tokenSource) fetchLimit(ctx context.Context) time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.stillServes() {
+		return tokenTimeout
+	}
+
+	if deadline, ok := ctx.Deadline(); ok {
+		return min(replacementTimeout, time.Until(deadline)/2)
+	}
+	return replacementTimeout
+}
+
+// stillServes reports whether the handler takes the cached token for some messages. The caller must lock t.mu.
+func (t *tokenSource) stillServes() bool { return t.token.Valid() && t.standing.authenticates }
 
 var errInvalidToken = errors.New("the token is not a valid header value")
 

@@ -134,3 +134,22 @@ func TestAForbiddenTokenServesWhileItsEndpointIsDown(t *testing.T) {
 		t.Errorf("the endpoint got %d requests, want 2", n)
 	}
 }
+
+func TestAForbiddenTokenServesWhileItsEndpointHangs(t *testing.T) {
+	t.Parallel()
+	r := newScopeRig(t, http.StatusForbidden)
+	r.handler.Timeout = replacementTimeout // shorter than tokenTimeout
+	ended := make(chan struct{})
+	defer close(ended)
+	r.endpoint.answer = func(_ http.ResponseWriter, n int64) bool {
+		if n > 1 {
+			<-ended
+		}
+		return n > 1
+	}
+
+	r.expect(t, refundBody, inbox.VerdictRetry)
+	for range 3 {
+		r.expect(t, paymentBody, inbox.VerdictDone)
+	}
+}
