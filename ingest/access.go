@@ -194,6 +194,20 @@ func withoutDropped(r *providers.Request, stored string) http.Header {
 	return h
 }
 
+// withoutSecrets returns the headers without those that contain one of the source's secrets. With such a header, the
+// role read or a handler could sign events. It doesn't change h.
+func withoutSecrets(h http.Header, source *inbox.Source) http.Header {
+	hasSecret := func(_ string, values []string) bool { return slices.ContainsFunc(values, source.HasLongSecretIn) }
+	for name, values := range h {
+		if hasSecret(name, values) && !inbox.IsDroppedHeader(name) {
+			kept := maps.Clone(h)
+			maps.DeleteFunc(kept, hasSecret)
+			return kept
+		}
+	}
+	return h
+}
+
 // withoutQueryCredentials is like withoutDropped for a request that may not be verified.
 func withoutQueryCredentials(r *providers.Request, secrets []inbox.Secret) http.Header {
 	if r.RawQuery == "" {

@@ -209,7 +209,7 @@ func (c *Recheck) read(
 		return nil, string(rejectionReason(err)), rejectionDetail(err)
 	}
 
-	s = newSubmission(source, withoutDropped(request, items[0].Query), items)
+	s = newSubmission(source, withoutSecrets(withoutDropped(request, items[0].Query), source), items)
 	_, headers, _ := bytes.Cut(head, []byte("\r\n"))
 	s.keepOriginal(inbox.Headers(headers).Original(), q.Body, items)
 	return s, "", ""

@@ -42,7 +42,8 @@ func (s *Server) prepare(a *arrival, snapshot *inbox.Snapshot) (*submission, err
 }
 
 func (a *arrival) submission() *submission {
-	return newSubmission(a.in.source, withoutDropped(a.request, a.items[0].Query), a.items)
+	header := withoutSecrets(withoutDropped(a.request, a.items[0].Query), a.in.source)
+	return newSubmission(a.in.source, header, a.items)
 }
 
 // commit waits for at most limit. If it returns no error, every message is in the inbox, and every message with a known

@@ -482,3 +482,22 @@ func TestQuarantineShowsNoSecret(t *testing.T) {
 		t.Errorf("a header shows the secret that the source has got since:\n%s", shown)
 	}
 }
+
+// TestMessageKeepsNoSecret: the request is authentic, and a further header repeats the secret.
+func TestMessageKeepsNoSecret(t *testing.T) {
+	t.Parallel()
+	w := rig.NewWorld(t)
+	i := w.Start(t)
+	rig.RegisterShop(t, i)
+	request := rig.ShopRequest(t.Context(), i.Public, "m1", []byte("{}"))
+	request.Header.Set("X-Shop-Hash", "v1="+rig.ShopSecret)
+	request.Header.Set("X-Shop", "north")
+	i.PostSigned(t, &providers.Request{
+		Method: http.MethodPost, Path: "/in/shop", Header: request.Header, Body: []byte("{}"),
+	})
+
+	const stored = `SELECT count(*) FROM inbox_message WHERE position($1::bytea IN headers) > 0`
+	if w.Count(t, stored, []byte("north")) != 1 || w.Count(t, stored, []byte(rig.ShopSecret)) != 0 {
+		t.Error("the message should have every header except the one with the secret")
+	}
+}
