@@ -14,8 +14,6 @@ import (
 // errNotCompared means that a message's id is known, but its body couldn't be compared with the stored body.
 var errNotCompared = fmt.Errorf("%w: can't compare a duplicate with the stored message", inbox.ErrUnavailable)
 
-var errDifferentRefused = fmt.Errorf("%w: can't quarantine a request with a different body", inbox.ErrUnavailable)
-
 // describeFunc returns the quarantine record for the request, outbox event or queue message that contained message i of
 // a submission. end is the index after the last message that it contained. Calls have increasing values of i.
 type describeFunc func(i int) (kept inbox.Quarantined, end int, err error)
@@ -27,17 +25,28 @@ type describeFunc func(i int) (kept inbox.Quarantined, end int, err error)
 func (s *Server) keepDifferentBodies(
 	ctx context.Context, submitted *submission, traffic *counter, timeout <-chan time.Time, describe describeFunc,
 ) error {
-	if found, err := submitted.hasDifferentBody(); !found {
+	records, err := s.sortOutDifferent(submitted, traffic, timeout, describe)
+	if err != nil {
 		return err
+	}
+	return s.differentWriter.commit(ctx, records, timeout)
+}
+
+// sortOutDifferent is keepDifferentBodies without its last step. It returns the records that must be quarantined.
+func (s *Server) sortOutDifferent(
+	submitted *submission, traffic *counter, timeout <-chan time.Time, describe describeFunc,
+) (records []inbox.Quarantined, _ error) {
+	if found, err := submitted.hasDifferentBody(); !found {
+		return nil, err
 	}
 
 	for _, onlyTypes := range []bool{false, true} { // a different body may be stored already, with another type
 		if err := s.storeApart(submitted, onlyTypes, traffic, timeout); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	if found, err := submitted.hasDifferentBody(); !found {
-		return err
+		return nil, err
 	}
 
 	for i := 0; i < len(submitted.stored); {
@@ -48,7 +57,7 @@ func (s *Server) keepDifferentBodies(
 
 		kept, end, err := describe(i)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for ; i < end; i++ {
 			if row := &submitted.stored[i]; row.DifferentBody {
@@ -56,12 +65,9 @@ func (s *Server) keepDifferentBodies(
 				kept.Differences = append(kept.Differences, difference)
 			}
 		}
-
-		if err := s.quarantineDifferent(ctx, &kept, timeout); err != nil {
-			return err
-		}
+		records = append(records, kept)
 	}
-	return nil
+	return records, nil
 }
 
 // hasDifferentBody reports whether any message has a known id but a different body. It returns false and errNotCompared
@@ -119,31 +125,6 @@ func (s *Server) storeApart(submitted *submission, onlyTypes bool, traffic *coun
 		submitted.stored[at] = stored[i]
 	}
 	return nil
-}
-
-// quarantineDifferent commits a record with a different body. It is authentic and will be acknowledged, so the
-// quarantine's limits don't apply.
-func (s *Server) quarantineDifferent(ctx context.Context, kept *inbox.Quarantined, timeout <-chan time.Time) error {
-	if s.quarantine.store == nil {
-		return errNoQuarantine
-	}
-
-	// Each record needs a connection for its commit. A flood of them must leave connections for the flushers.
-	select {
-	case s.differentSlots <- struct{}{}:
-		defer func() { <-s.differentSlots }()
-	case <-timeout:
-		return errCommitTimeout
-	}
-
-	// Each record gets its own timeout. With a shared one, a large batch could time out on every retry.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.CommitTimeout)
-	defer cancel()
-	err := s.quarantine.store.QuarantineDifferent(ctx, *kept)
-	if errors.Is(err, inbox.ErrRefused) {
-		return errDifferentRefused // not ErrRefused: a 422 would blame the message, which is valid
-	}
-	return err
 }
 
 // maxPendingCounts limits the number of messages with buffered counts, such as while the database is unreachable.

@@ -34,8 +34,8 @@ type keeper struct {
 	kept []inbox.Quarantined
 }
 
-func (k *keeper) QuarantineDifferent(_ context.Context, q inbox.Quarantined) error {
-	k.kept = append(k.kept, q)
+func (k *keeper) QuarantineDifferent(_ context.Context, batch ...inbox.Quarantined) error {
+	k.kept = append(k.kept, batch...)
 	return k.fail
 }
 

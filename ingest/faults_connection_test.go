@@ -73,10 +73,12 @@ func (c *connection) Quarantine(ctx context.Context, batch []inbox.Quarantined) 
 	})
 }
 
-func (c *connection) QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error {
+func (c *connection) QuarantineDifferent(ctx context.Context, batch ...inbox.Quarantined) error {
 	return c.exec(ctx, "quarantine different", func() {
-		if !slices.Contains(c.db.quarantined, string(q.Body)) {
-			c.db.quarantined = append(c.db.quarantined, string(q.Body))
+		for _, q := range batch {
+			if !slices.Contains(c.db.quarantined, string(q.Body)) {
+				c.db.quarantined = append(c.db.quarantined, string(q.Body))
+			}
 		}
 	})
 }

@@ -23,8 +23,8 @@ import (
 type QuarantineStore interface {
 	// Quarantine stores requests. It may be retried after any error except inbox.ErrRefused.
 	Quarantine(ctx context.Context, batch []inbox.Quarantined) error
-	// QuarantineDifferent stores a request with a different body. Repeats of the same request are stored only once.
-	QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error
+	// QuarantineDifferent stores requests with different bodies. Repeats of the same request are stored only once.
+	QuarantineDifferent(ctx context.Context, batch ...inbox.Quarantined) error
 	// CountDifferentBodies records on each message how many different bodies with its id became separate messages.
 	CountDifferentBodies(ctx context.Context, list []inbox.DifferentBodies) error
 	// TrimQuarantine enforces the count and size limits for the given sources, and removes all expired requests.

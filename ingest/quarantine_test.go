@@ -40,8 +40,8 @@ func (f *fakeQuarantine) Quarantine(_ context.Context, batch []inbox.Quarantined
 	return f.fail
 }
 
-func (f *fakeQuarantine) QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error {
-	return f.Quarantine(ctx, []inbox.Quarantined{q})
+func (f *fakeQuarantine) QuarantineDifferent(ctx context.Context, batch ...inbox.Quarantined) error {
+	return f.Quarantine(ctx, batch)
 }
 
 func (f *fakeQuarantine) CountDifferentBodies(context.Context, []inbox.DifferentBodies) error {

@@ -83,7 +83,7 @@ type Server struct {
 	intake      intake
 	followed    sync.WaitGroup // commits that continue after their request was answered with 503
 
-	differentSlots chan struct{} // has a value for each different body that is being committed
+	differentWriter *differentWriter
 
 	sources atomic.Pointer[compiled]
 }
@@ -104,7 +104,7 @@ func New(cfg Config) *Server {
 		log:    cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 20, Period: time.Second}),
 		intake: intake{limit: cfg.IntakeBytes, gauge: m.intake},
 
-		differentSlots: make(chan struct{}, cfg.Flushers),
+		differentWriter: &differentWriter{cfg: &cfg, turn: make(chan struct{}, 1)},
 	}
 
 	s.sources.Store(&compiled{})

@@ -178,16 +178,43 @@ func (s *Server) commitSpooled(ctx context.Context, batch []taken) error {
 	}
 
 	s.cfg.Committed()
+	if err := s.keepSpooledDifferent(ctx, batch); err != nil {
+		return err
+	}
 	for _, t := range batch {
-		err := s.keepDifferentBodies(ctx, t.submission, t.in.traffic, nil, func(int) (inbox.Quarantined, int, error) {
+		s.count(t.submission, t.in.traffic)
+	}
+	return nil
+}
+
+// keepSpooledDifferent is keepDifferentBodies for a batch, whose records share a commit. It holds the requests that the
+// database refuses.
+func (s *Server) keepSpooledDifferent(ctx context.Context, batch []taken) error {
+	var (
+		records   []inbox.Quarantined
+		different []*spool.Request
+	)
+	for _, t := range batch {
+		own, err := s.sortOutDifferent(t.submission, t.in.traffic, nil, func(int) (inbox.Quarantined, int, error) {
 			return s.describeSpooled(t.request, t.in, inbox.DifferentBody), len(t.messages), nil
 		})
-		if errors.Is(err, errDifferentRefused) || errors.Is(err, inbox.ErrRefused) {
+		switch {
+		case errors.Is(err, inbox.ErrRefused):
 			t.request.Held = spool.Refused
-		} else if err != nil {
+		case err != nil:
 			return err
+		case len(own) > 0:
+			records = append(records, own...)
+			different = append(different, t.request)
 		}
-		s.count(t.submission, t.in.traffic)
+	}
+
+	err := s.differentWriter.commit(ctx, records, nil)
+	if !errors.Is(err, errDifferentRefused) {
+		return err
+	}
+	for _, r := range different {
+		r.Held = spool.Refused
 	}
 	return nil
 }

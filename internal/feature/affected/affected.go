@@ -74,7 +74,8 @@ func byRetention(ctx context.Context, conn pg.Conn, before, after *inbox.Source)
 		return nil
 	}
 	return []string{fmt.Sprintf("The source has %s beyond the new retention. Unless a delivery is unfinished, "+
-		"they are deleted within an hour, and can't be replayed. To keep them: inboxd sources change %s "+
+		"they are deleted within an hour, and can't be replayed. Quarantined different bodies of that age are deleted "+
+		"within a minute. To keep them: inboxd sources change %s "+
 		"--message-days %d --outcome-days %d --key-days %d", count(n, "message", "messages"), after.Name,
 		was.MessageDays, was.OutcomeDays, was.KeyDays)}
 }

@@ -232,11 +232,12 @@ func (a *acceptance) storeApart(
 // leaveQuarantine removes the request from the quarantine, unless it is the only copy of a different body.
 func (a *acceptance) leaveQuarantine(ctx context.Context, tx pgx.Tx, differs []inbox.Difference) error {
 	if len(differs) > 0 {
-		known, err := storedApart(ctx, tx, a.messages[0].SourceID, differs)
+		request := inbox.Quarantined{SourceID: a.messages[0].SourceID, Differences: differs}
+		unknown, err := notStoredApart(ctx, tx, []inbox.Quarantined{request})
 		if err != nil {
 			return err
 		}
-		if !known {
+		if len(unknown) > 0 {
 			tag, err := tx.Exec(ctx, keepDifferent, pgx.StrictNamedArgs{
 				"id": a.id, "refused_for": inbox.DifferentBody, "difference": hashDifferences(differs),
 				"different_from": pg.Column(differs, func(d *inbox.Difference) int64 { return d.From }),

@@ -43,7 +43,8 @@ FROM unnest(@source_ids::bigint[], @waited::interval[], @items::integer[], @refu
 CROSS JOIN LATERAL (SELECT array_agg(nextval('inbox_message_id')) AS numbers FROM generate_series(1, i.items)) AS n
 WHERE (SELECT guard_sequences())
 ORDER BY i.no
-ON CONFLICT (source_id, difference) WHERE difference IS NOT NULL DO NOTHING`
+ON CONFLICT (source_id, difference) WHERE difference IS NOT NULL DO NOTHING
+RETURNING source_id, difference`
 
 // Quarantine stores refused requests. Without an encryption key their heads are not stored, so the requests can be
 // viewed but not verified again.
@@ -54,9 +55,15 @@ func (db *DB) Quarantine(ctx context.Context, batch []inbox.Quarantined) error {
 	return nil
 }
 
-// quarantine returns the number of requests that it stored. A repeated request with a different body is stored only
+// dedupKey is the unique key of the requests that are stored only once.
+type dedupKey struct {
+	source int64
+	hash   string
+}
+
+// quarantine returns the keys of the requests that it stored. A repeated request with a different body is stored only
 // once.
-func (db *DB) quarantine(ctx context.Context, conn pg.Conn, batch []inbox.Quarantined) (stored int64, err error) {
+func (db *DB) quarantine(ctx context.Context, conn pg.Conn, batch []inbox.Quarantined) (map[dedupKey]bool, error) {
 	sealed := make([]*string, len(batch))
 	for i := range batch {
 		if db.keys.Empty() {
@@ -64,11 +71,11 @@ func (db *DB) quarantine(ctx context.Context, conn pg.Conn, batch []inbox.Quaran
 		}
 		text, err := db.keys.Seal(string(batch[i].Head), quarantinedHead+strconv.FormatInt(batch[i].SourceID, 10))
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
 		sealed[i] = &text
 	}
-	tag, err := conn.Exec(ctx, insertQuarantine, pg.Planned, pgx.StrictNamedArgs{
+	rows, _ := conn.Query(ctx, insertQuarantine, pg.Planned, pgx.StrictNamedArgs{
 		"source_ids":  pg.Column(batch, func(q *inbox.Quarantined) int64 { return q.SourceID }),
 		"waited":      pg.Column(batch, func(q *inbox.Quarantined) time.Duration { return q.Waited }),
 		"items":       pg.Column(batch, func(q *inbox.Quarantined) int32 { return int32(min(max(q.Items, 1), maxNumbers)) }),
@@ -84,34 +91,17 @@ func (db *DB) quarantine(ctx context.Context, conn pg.Conn, batch []inbox.Quaran
 		"differences":    pg.Column(batch, func(q *inbox.Quarantined) []byte { return dedupHash(q) }),
 		"held":           pg.Column(batch, func(q *inbox.Quarantined) bool { return q.Held }),
 	})
-	return tag.RowsAffected(), err
-}
 
-// QuarantineDifferent stores an acknowledged request whose messages have the ids of stored messages but different
-// bodies, and counts it on those messages. It does nothing if the request is already in quarantine, or is already
-// stored as separate messages.
-func (db *DB) QuarantineDifferent(ctx context.Context, q inbox.Quarantined) error {
-	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
-		known, err := storedApart(ctx, tx, q.SourceID, q.Differences)
-		if err != nil {
-			return err
-		}
-		stored := int64(0)
-		if !known {
-			if stored, err = db.quarantine(ctx, tx, []inbox.Quarantined{q}); err != nil {
-				return err
-			}
-		}
-		if stored == 0 {
-			_, err = tx.Exec(ctx, pg.AwaitStandbys)
-			return err
-		}
-		return db.core.CountDifferentBodies(ctx, tx, inbox.CountDifferences(q.SourceID, q.Differences))
+	var (
+		source int64
+		hash   []byte
+		stored = make(map[dedupKey]bool)
+	)
+	_, err := pgx.ForEachRow(rows, []any{&source, &hash}, func() error {
+		stored[dedupKey{source, string(hash)}] = true
+		return nil
 	})
-	if err != nil {
-		return fmt.Errorf("quarantine a request with a different body: %w", pg.MapError(err))
-	}
-	return nil
+	return stored, err
 }
 
 // differentFrom formats the ids of the stored messages as a PostgreSQL array literal. It returns nil if there are
@@ -150,26 +140,6 @@ func hashDifferences(differences []inbox.Difference) []byte {
 		hash.Write([]byte(d.OwnID + "\x00" + d.TypeHash))
 	}
 	return hash.Sum(nil)
-}
-
-// knownAll ignores the rule's id at the start of a type's hash. A key without that hash matches only an empty one.
-const knownAll = `
-SELECT NOT EXISTS (
-    SELECT FROM unnest(@message_ids::text[], @typed_ids::text[], @type_hashes::bytea[]) AS d (id, typed_id, type_hash)
-    WHERE NOT EXISTS (SELECT FROM inbox_key AS k
-                      WHERE k.source_id = @source AND k.message_id IN (d.id, d.typed_id)
-                        AND substring(d.type_hash FROM 5) IN ('', substring(k.type_hash FROM 5))))`
-
-// storedApart reports whether all of the differences have been stored as separate messages.
-func storedApart(
-	ctx context.Context, conn pg.Conn, source int64, differences []inbox.Difference,
-) (known bool, err error) {
-	err = conn.QueryRow(ctx, knownAll, pg.Planned, pgx.StrictNamedArgs{
-		"source": source, "message_ids": pg.Column(differences, func(d *inbox.Difference) string { return d.OwnID }),
-		"typed_ids":   pg.Column(differences, func(d *inbox.Difference) string { return d.TypedID }),
-		"type_hashes": pg.Column(differences, func(d *inbox.Difference) []byte { return []byte(d.TypeHash) }),
-	}).Scan(&known)
-	return known, err
 }
 
 const (
