@@ -39,6 +39,7 @@ func TestRekeyNeedsTheKeyOnEveryInstance(t *testing.T) {
 	for name, keys := range map[string][]string{
 		"only the old key":             {rig.SecretKeys},
 		"another key with the same id": {rig.SecretKeys, sameID},
+		"the key in second position":   {rig.SecretKeys, nextKey},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -48,8 +49,8 @@ func TestRekeyNeedsTheKeyOnEveryInstance(t *testing.T) {
 			if err := w.Pool.QueryRow(t.Context(), `SELECT name FROM instance`).Scan(&instance); err != nil {
 				t.Fatal(err)
 			}
-			prepared := w.Start(t, withKeys(rig.SecretKeys, nextKey))
-			rig.RegisterShop(t, prepared)
+			prepared := w.Start(t, withKeys(nextKey, rig.SecretKeys))
+			rig.RegisterShop(t, lacking)
 
 			// A key file doesn't outweigh a running instance.
 			out := rekeyToNext(t, w, 1, "--secret-keys-file", rig.TempFile(t, nextKey+"\n"+rig.SecretKeys))

@@ -22,7 +22,7 @@ import (
 // SecretsCommand accesses the database directly, because encryption keys are server settings and not part of the API.
 type SecretsCommand struct {
 	Key   secretsKey   `cmd:"" help:"Generate and print an encryption key for INBOXD_SECRET_KEYS. inboxd does not store the key."`
-	Rekey secretsRekey `cmd:"" help:"Re-encrypt all stored secrets, and the files of --spool, with the first key in --secret-keys. Every running instance must have that key. If none is running, the key must come from a file."`
+	Rekey secretsRekey `cmd:"" help:"Re-encrypt all stored secrets, and the files of --spool, with the first key in --secret-keys. It must be the first key of every running instance. If none is running, the key must come from a file."`
 }
 
 type secretsKey struct {
@@ -85,8 +85,8 @@ func (cmd *secretsRekey) checkKeyIsKept(ctx context.Context, c *cli.IO, db *post
 	const unchanged = "nothing was re-encrypted, because "
 	switch {
 	case len(holders.Without) > 0:
-		return fmt.Errorf(unchanged+"these running instances lack the first key: %s. Give it to every instance and "+
-			"restart them, as docs/secrets.md#replace-a-key describes", cli.OneLine(strings.Join(holders.Without, ", ")))
+		return fmt.Errorf(unchanged+"these running instances have another first key: %s. Check the order of this "+
+			"command's keys, or follow docs/secrets.md#replace-a-key", cli.OneLine(strings.Join(holders.Without, ", ")))
 	case len(holders.Unknown) > 0:
 		return fmt.Errorf(unchanged+"these instances run a release that doesn't report its keys: %s. First upgrade "+
 			"or stop them", cli.OneLine(strings.Join(holders.Unknown, ", ")))

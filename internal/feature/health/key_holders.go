@@ -13,14 +13,14 @@ import (
 
 const keyPollEvery = 250 * time.Millisecond
 
-// KeyHolders groups the names of the running instances by whether they have an encryption key.
+// KeyHolders groups the names of the running instances by whether an encryption key is their first.
 type KeyHolders struct {
 	With, Without []string
 	Unknown       []string // their release reports no keys
 }
 
-// KeyHolders returns which running instances have the key with this fingerprint. It returns at once if all have it.
-// Otherwise it waits until the answer is certain:
+// KeyHolders returns which running instances encrypt with the key of this fingerprint. One that has the key in a later
+// position may be about to drop it. KeyHolders returns at once if all use it, and otherwise when the answer is certain:
 //   - An instance that was killed leaves its report behind, so a report without the key counts only once it is renewed.
 //   - If none is running and awaitFirst is set, an instance that is starting gets some seconds for its first report.
 func (db *DB) KeyHolders(ctx context.Context, fingerprint string, awaitFirst bool) (KeyHolders, error) {
@@ -54,7 +54,7 @@ func (db *DB) KeyHolders(ctx context.Context, fingerprint string, awaitFirst boo
 func groupByKey(running []tally.Instance, fingerprint string, since time.Time) (h KeyHolders, isLackRenewed bool) {
 	for _, in := range running {
 		switch {
-		case slices.Contains(in.Keys, fingerprint):
+		case slices.Index(in.Keys, fingerprint) == 0:
 			h.With = append(h.With, in.Name)
 			continue
 		case in.Keys == nil:
