@@ -3,6 +3,7 @@
 package access_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
@@ -39,13 +40,17 @@ func TestCommandsActOnTheNamedInstallation(t *testing.T) {
 		line      string
 		refusal   []string // what the error names; nil if the command acts on staging
 	}{
-		"a typed profile":                {all, change + " --profile staging", nil},
-		"a typed profile, and a token":   {[]string{token}, change + " --profile staging", nil},
-		"a typed profile for tokens":     {all, create + " --profile staging", nil},
-		"a typed profile for send":       {all, "send trial --profile staging", nil},
-		"a typed URL":                    {[]string{"INBOXD_PROFILE=production"}, change + " --api $STAGING_API", nil},
-		"a typed URL and token":          {all, change + " --api $STAGING_API --token $STAGING_TOKEN", nil},
-		"a typed database":               {all, create + ` --database-url "$STAGING_DATABASE"`, nil},
+		"a typed profile":              {all, change + " --profile staging", nil},
+		"a typed profile, and a token": {[]string{token}, change + " --profile staging", nil},
+		"a typed profile for tokens":   {all, create + " --profile staging", nil},
+		"a typed profile for send":     {all, "send trial --profile staging", nil},
+		"a typed URL":                  {[]string{"INBOXD_PROFILE=production"}, change + " --api $STAGING_API", nil},
+		"a typed URL and token":        {all, change + " --api $STAGING_API --token $STAGING_TOKEN", nil},
+		"a typed database":             {all, create + ` --database-url "$STAGING_DATABASE"`, nil},
+		"a file's database in other words": {
+			[]string{"INBOXD_DATABASE_URL=" + strings.Replace(stagingWorld.URL, "postgres://", "postgresql://", 1)},
+			create + " --env-file $STAGING_FILE", nil,
+		},
 		"a typed settings file":          {[]string{"INBOXD_PROFILE=production"}, create + " --env-file $STAGING_FILE", nil},
 		"variables that agree":           {append(signedIn, profile), change, nil},
 		"a database that has that token": {append(signedIn, "INBOXD_DATABASE_URL="+stagingWorld.URL), create, nil},

@@ -138,7 +138,7 @@ func TestTailStream(t *testing.T) {
 	if told, _ := s.told(t, 4); told[0] != "first stored" || told[3] != "second DONE" {
 		t.Errorf("from its beginning the stream tells %q", told)
 	}
-	s = openTail(t, i, "?status=DONE&message_type=&since="+time.Now().Add(-time.Hour).UTC().Format(time.RFC3339), "")
+	s = openTail(t, i, "?status=DONE&since="+time.Now().Add(-time.Hour).UTC().Format(time.RFC3339), "")
 	if told, _ := s.told(t, 4); !slices.Equal(told, []string{
 		"first stored", "second stored", "first DONE", "second DONE",
 	}) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/postgres"
 	"github.com/inboxd/inboxd/providers/saved"
 )
@@ -65,7 +67,7 @@ func (c *IO) chooseDatabase(node *kong.Node, typed map[string]string) error {
 
 	// The errors don't quote a database's URL, because it can contain a password.
 	inFile := saved.URL(c.Settings.Lines.Values()[databaseVariable])
-	if inFile != "" && inFile != saved.URL(os.Getenv(databaseVariable)) {
+	if inFile != "" && !isSameDatabase(inFile, saved.URL(os.Getenv(databaseVariable))) {
 		return fmt.Errorf("%s names one database in the environment, and another in %s. Unset the variable",
 			databaseVariable, c.Settings.Path)
 	}
@@ -78,6 +80,20 @@ func (c *IO) chooseDatabase(node *kong.Node, typed map[string]string) error {
 			"installation. Unset one of them, or choose with a flag", name, databaseVariable)
 	}
 	return nil
+}
+
+// isSameDatabase reports whether two URLs have the same host, port, database and search path, however they are written.
+func isSameDatabase(a, b string) bool {
+	identify := func(url string) string {
+		config, err := dsn.ParsePostgreSQL(url)
+		if err != nil {
+			return url
+		}
+		c := config.ConnConfig
+		return fmt.Sprintf("%q %d %q %q %q", c.Host, c.Port, cmp.Or(c.Database, c.User), c.RuntimeParams["search_path"],
+			c.RuntimeParams["options"])
+	}
+	return identify(a) == identify(b)
 }
 
 // comparisonTimeout limits checkDatabaseOfAPI.

@@ -60,8 +60,8 @@ func (cmd *Command) Run(ctx context.Context, c *cli.IO) error {
 	}
 	if cmd.Prune && !file.hasChosenOwner {
 		return cli.UsageError{Err: errors.New("--prune needs an owner, or it could delete the entries of another " +
-			"file with the same name. Choose a name that no other file uses, and add the field owner to the file, " +
-			"or give --owner NAME")}
+			"file with the same name. Choose a name that no other file uses, and add the field owner to the file. " +
+			"If no instance applies that file at its start, you can give --owner NAME instead")}
 	}
 	api, err := cmd.Connect()
 	if err != nil {
