@@ -101,7 +101,7 @@ func TestAlertFailuresHideTheSecret(t *testing.T) {
 		for status, want := range verdicts {
 			r.Fail(status)
 			got := r.attempt(t, m)
-			if got.Verdict != want || got.ResponseStatus != status || got.Gone || got.Uncounted ||
+			if got.Verdict != want || got.ResponseStatus != status || got.Uncounted ||
 				!strings.Contains(string(got.ResponseBody), "no_service") || strings.Contains(show(got), alerttest.Secret[:8]) {
 				t.Errorf("%s answers %d: %s, want the verdict %d and the masked body", format, status, show(got), want)
 			}
@@ -208,7 +208,7 @@ func TestIncidentsInAnyOrder(t *testing.T) {
 	}{
 		{"recovered", types{failing, recovered}, 0},
 		{"failing again", types{failing, recovered, failing}, 1},
-		{"paused, which is a failure", types{inbox.NoticeHandlerPaused, failing}, 1},
+		{"paused by 0.4.7, which is a failure", types{"handler.paused", failing}, 1},
 		{"only the breaker closed", types{inbox.NoticeBreakerOpened, failing, inbox.NoticeBreakerClosed}, 1},
 		{"a stall doesn't hide in a warning", types{unrouted, stalled}, 2},
 		{"one recovery for both", types{unrouted, stalled, inbox.NoticeSourceRecovered}, 0},

@@ -109,7 +109,6 @@ func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox
 		r.Verdict = inbox.VerdictPermanent
 		return 0
 	}
-	r.Gone = resp.StatusCode == http.StatusGone
 
 	if resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable {
 		asked = retryAfter(resp.Header.Get("Retry-After"), now)

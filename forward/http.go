@@ -118,7 +118,6 @@ func (t *httpTarget) check(h *inbox.Handler) error { return newPrepared(h).err }
 //     reads the request's body. A body that can't be finished is logged, and changes the verdict only if ctx has ended.
 //   - With h.CheckAnswer, a 200 whose body asks the message's provider for a resend counts as a 500.
 //   - A status in h.PermanentStatuses is VerdictPermanent.
-//   - A 410 sets Gone: the handler wants no more messages (Standard Webhooks, "Delivery success and failure").
 //   - A 429 or 503 with Retry-After (RFC 9110 section 10.2.3) is VerdictRetry after that delay. The delay is capped at
 //     h.Backoff.Cap and is never shorter than the normal backoff.
 //   - A future time in the response's inbox-retry-at header (RFC 3339) sets the time of a retry, at most 7 days ahead.

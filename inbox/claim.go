@@ -158,7 +158,6 @@ type Result struct {
 	Error          string        // at most 1 KB of UTF-8, without secrets and payload
 	Uncounted      bool          // for VerdictRetry: don't use up a retry; the handler is at fault, not the message
 	Excused        bool          // for VerdictRetry: added slots may be the cause, so the delivery stays untried
-	Gone           bool          // the handler responded that it wants no more messages
 	InOrder        InOrder       // for VerdictDone: stored to detect late arrivals; zero if those are ignored
 	AskedFor       time.Duration // the part of Delay that the handler has asked for, as with Retry-After
 	Unreached      bool          // no connection was established, so the handler hasn't seen the message
@@ -167,7 +166,7 @@ type Result struct {
 
 // HandlerDown reports whether the attempt got no answer from the handler's own code, at a time when the handler was
 // known to be at fault: its breaker was open, or its queue was unreachable. Other failures are Uncounted too, such as
-// a 410 or a chat's 429, but say nothing about an outage.
+// a chat's 429, but say nothing about an outage.
 func (r *Result) HandlerDown() bool {
 	return r.Uncounted && (r.Class == ClassConnection || (r.Class == ClassStatus && r.ResponseStatus >= 502))
 }

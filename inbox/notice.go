@@ -17,7 +17,6 @@ const (
 	NoticeParked           NoticeType = "delivery.parked" // deliveries became MANUAL_REQUIRED
 	NoticeBreakerOpened    NoticeType = "breaker.opened"
 	NoticeBreakerClosed    NoticeType = "breaker.closed"
-	NoticeHandlerPaused    NoticeType = "handler.paused" // paused by inboxd, not by an operator
 	NoticeSourceSilent     NoticeType = "source.silent"
 	NoticeSourceRefusing   NoticeType = "source.refusing" // no request accepted since the source was created or changed
 	NoticePartitionMissing NoticeType = "partition.missing"

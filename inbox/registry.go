@@ -176,7 +176,7 @@ type Handler struct {
 	Ordering          Ordering
 	WhenParked        WhenParked // with OrderingKey: what happens to the messages behind a parked one
 	Paused            bool       // no deliveries are claimed; the backlog is kept
-	PauseReason       string     // why inboxd paused the handler; "" if an operator paused it
+	PauseReason       string     // why 0.4.7 or earlier paused the handler; "" if an operator paused it
 	CreatedAt         time.Time
 	UpdatedAt         time.Time
 

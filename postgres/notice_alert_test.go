@@ -166,23 +166,6 @@ func TestLatestNotice(t *testing.T) {
 	}
 }
 
-// TestPauseHidesURL: the processor's handlers have their complete URLs, and a pause must not write one to the audit.
-func TestPauseHidesURL(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
-	h := alertHandler("plain", "")
-	h.URL = "https://chat.example/hooks?token=correct-horse"
-	if err := f.CreateHandler(t.Context(), storetest.Operator, h); err != nil {
-		t.Fatal(err)
-	}
-	if gone, err := f.PauseGone(t.Context(), f.ResolveHandler(h), time.Hour, "it answered 410"); err != nil || !gone {
-		t.Fatalf("PauseGone = %v, %v", gone, err)
-	}
-	if n := f.Value(t, `SELECT count(*) FROM audit AS a WHERE a::text LIKE '%horse%'`); n > 0 {
-		t.Errorf("%d audit entries have the URL's secret", n)
-	}
-}
-
 // openWithKeys opens the fixture's database as an instance with other encryption keys.
 func openWithKeys(t *testing.T, f *fixture, text string) *postgres.DB {
 	t.Helper()

@@ -249,11 +249,10 @@ func parksLate(h *inbox.Handler, late inbox.Overtaken, c inbox.Claim) bool {
 	return h.Late == inbox.LateHold && !late.Held && c.ReplayNo == 0
 }
 
-// mustWait reports whether the handler was paused, was found gone or had its breaker opened while the delivery waited
-// for a slot.
+// mustWait reports whether the handler was paused or had its breaker opened while the delivery waited for a slot.
 func (p *Processor) mustWait(b *batch, handler int64) bool {
 	h := p.cfg.Snapshots.Current().Handler(handler)
-	if h != nil && (h.Paused || b.states[handler].goneDetector.isGone(h)) {
+	if h != nil && h.Paused {
 		return true
 	}
 
@@ -283,7 +282,6 @@ func (p *Processor) finish(b *batch, r inbox.Result) {
 	if generation, ok := b.generations[r.Handler]; ok && state.breaker.finished(generation, &r) {
 		p.logBreaker(&state.breaker, b.snapshot.Handler(r.Handler).Name, &r)
 	}
-	p.detectGone(b.snapshot.Handler(r.Handler), &state.goneDetector, &r)
 	if r.Verdict == inbox.VerdictRetry {
 		b.limitAge(b.snapshot.Handler(r.Handler), &r)
 	}

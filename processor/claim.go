@@ -133,7 +133,7 @@ func (p *Processor) wants(
 		mode := p.mode(h)
 		state.breaker.passRejected.Store(h.PassRejected)
 
-		canReceive := !h.Paused && mode.serves(h) && !state.goneDetector.isGone(h)
+		canReceive := !h.Paused && mode.serves(h)
 		if !canReceive {
 			continue
 		}

@@ -147,8 +147,7 @@ func (p *Processor) newReservation(h *inbox.Handler, token inbox.Token) *reserva
 		return &reservation{}
 	}
 
-	isStopped := h.Paused || state.goneDetector.isGone(h)
-	if isStopped {
+	if h.Paused {
 		return &reservation{}
 	}
 

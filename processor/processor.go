@@ -68,7 +68,6 @@ type Config struct {
 	Breakers  BreakerStore  // required if any handler has a circuit breaker
 	Haste     HasteStore    // if nil, failed deliveries keep their retry time when a breaker closes
 	Paces     PaceStore     // required if any handler has a rate limit
-	Gone      GoneStore     // if nil, a 410 from a handler is treated like any other failure
 	Results   ResultStore   // if nil, results are counted only in the metrics
 	Due       DueStore      // if nil, an idle instance polls by running claims for every handler
 	Pulls     PullStore     // required by Pull, Report and Extend
@@ -104,12 +103,11 @@ type Processor struct {
 
 // handlerState is this instance's in-memory state for one handler.
 type handlerState struct {
-	cursor       cursor
-	slotQueue    slotQueue
-	breaker      breaker    // unused if the handler has no breaker
-	rateBudget   rateBudget // unused if the handler has no rate limit
-	goneDetector goneDetector
-	sentWriter   sentWriter // unused unless inboxd builds the handler's bodies
+	cursor     cursor
+	slotQueue  slotQueue
+	breaker    breaker    // unused if the handler has no breaker
+	rateBudget rateBudget // unused if the handler has no rate limit
+	sentWriter sentWriter // unused unless inboxd builds the handler's bodies
 
 	// readLimit caps the number of claims, so that their messages can be loaded within ClaimTimeout even if they are
 	// large and the disk is slow. A load that times out sets it to half of the outstanding claims. Every other load

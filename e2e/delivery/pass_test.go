@@ -238,18 +238,14 @@ func TestBadMessagesDontKeepTheBreakerOpen(t *testing.T) {
 	w.CheckClean(t)
 }
 
-func TestGoneIsARejectionAfterASuccess(t *testing.T) {
+func TestGoneIsPassed(t *testing.T) {
 	w, i := passingHandler(t, func(id string) int {
 		if strings.HasPrefix(id, "gone") {
 			return http.StatusGone
 		}
 		return http.StatusOK
 	})
-	isPaused := func() bool { return w.Count(t, `SELECT count(*) FROM handler WHERE paused`) == 1 }
 	i.MustPost(t, "gone first", `{"order": "a"}`)
-	rig.Eventually(t, "a handler that has accepted nothing is paused", isPaused)
-
-	i.Expect(t, 0, "handlers resume app")
 	i.MustPost(t, "paid", `{"order": "b"}`)
 	awaitDone(t, w, 1)
 	i.MustPost(t, "gone second", `{"order": "c"}`)
@@ -257,9 +253,6 @@ func TestGoneIsARejectionAfterASuccess(t *testing.T) {
 	i.MustPost(t, "shipped", `{"order": "d"}`)
 	endHold(t, w, i, 3)
 	awaitDone(t, w, 2)
-	if isPaused() {
-		t.Error("a handler that has just accepted messages is paused")
-	}
 }
 
 // TestAnOlderEventArrivesLast: the order is that of arrival, so only the timeline can show the provider's disorder.

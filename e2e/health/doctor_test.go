@@ -206,7 +206,9 @@ func TestDoctorsFindings(t *testing.T) {
 			return func() { close(fixed) }
 		}},
 		{kind: "handler_paused", about: "books", cause: func(t *testing.T, w *rig.World, i *rig.Instance) func() {
-			return down(t, i, http.StatusGone, map[string]any{})
+			fix := down(t, i, http.StatusGone, map[string]any{})
+			w.Exec(t, `UPDATE handler SET paused = true, pause_reason = 'it answered 410', updated_at = now()`) // by 0.4.7
+			return fix
 		}},
 		{kind: "handler_failing", about: "books", cause: func(t *testing.T, w *rig.World, i *rig.Instance) func() {
 			return down(t, i, http.StatusBadGateway, map[string]any{})

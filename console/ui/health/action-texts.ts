@@ -35,10 +35,7 @@ export function textOf(a: Action, f: Finding, siblings: Finding[], source: Sourc
     case 'ChangeHandler':
       return body['enabled'] === true ? enableText(source) : changeText(body, f)
     case 'ResumeHandler':
-      return {
-        does: resumeText(f),
-        caveats: f.severity === 'error' ? ['inboxd has paused it. Fix the cause first, or that happens again.'] : []
-      }
+      return { does: resumeText(f), caveats: [] }
     case 'CreateGapCheck':
       if (body['store'] !== true) return { does: 'inboxd compares the provider’s events with the inbox.', caveats: [] }
       return {

@@ -17,7 +17,7 @@ func TestUncountedFailures(t *testing.T) {
 		"a proxy's answer at an open breaker": {inbox.ClassStatus, 502, retries.Down},
 		"an unreachable queue":                {inbox.ClassConnection, 0, retries.Down},
 		"a chat's rate limit":                 {inbox.ClassStatus, 429, retries.Busy},
-		"a handler that is gone":              {inbox.ClassStatus, 410, retries.Rejected},
+		"a trial that is rejected":            {inbox.ClassStatus, 410, retries.Rejected},
 		"a body that wasn't stored":           {inbox.ClassRequest, 0, retries.Unanswered},
 	} {
 		r := &inbox.Result{Verdict: inbox.VerdictRetry, Uncounted: true, Class: test.class, ResponseStatus: test.status}

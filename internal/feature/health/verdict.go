@@ -41,7 +41,7 @@ const (
 	Unmeasured  // that backlog isn't counted
 	Unwatched   // no leader checks its progress
 
-	Gone // inboxd paused a handler after a 410
+	Gone // 0.4.7 or earlier has paused a handler after a 410, and nobody has resumed it
 	BreakerOpen
 	NotPolled
 	AttemptsFail

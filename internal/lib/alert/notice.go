@@ -64,7 +64,7 @@ type kind struct {
 
 var kinds = map[string]kind{
 	"handler.failing":    {"Handler NAME is failing", critical, ""},
-	"handler.paused":     {"Handler NAME was paused", critical, ""},
+	"handler.paused":     {"Handler NAME was paused", critical, ""}, // stored by 0.4.7 or earlier
 	"handler.recovered":  {"Handler NAME has recovered", resolved, ""},
 	"breaker.opened":     {"The breaker of NAME is open", warning, ""},
 	"breaker.closed":     {"The breaker of NAME is closed", resolved, ""},
