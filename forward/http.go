@@ -134,7 +134,8 @@ func (t *httpTarget) check(h *inbox.Handler) error { return newPrepared(h).err }
 // A header value with a control character can't be sent and is omitted. This includes inboxd's own headers, such as a
 // biz_key with a line feed. Values are sent as raw bytes, and text is UTF-8. A provider's header with a name that
 // inboxd uses itself (webhook-id, webhook-timestamp, webhook-signature, user-agent, inbox-*) is sent as
-// inbox-original-{name}. With h.AsProvider, asProvider changes the request.
+// inbox-original-{name}. With h.AsProvider, asProvider changes the request. Without it, the provider's signature is
+// renewed once it is old.
 func (t *httpTarget) forward(
 	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
 ) inbox.Result {
@@ -178,7 +179,8 @@ func (t *httpTarget) exchange(
 
 	x := &progress{}
 	req := p.request.WithContext(httptrace.WithClientTrace(limited, x.trace(p.request.URL.Scheme)))
-	req.Header = p.header(t.userAgent, source, r.Claim, m, t.cfg.Clock())
+	now := t.cfg.Clock()
+	req.Header = p.header(t.userAgent, source, r.Claim, m, now)
 	omitLongQuery(req.Header)
 	if m.ContentType == "" {
 		setContentType(req.Header, h, m.Body)
@@ -203,6 +205,8 @@ func (t *httpTarget) exchange(
 			r.Error = inbox.ErrorText("not sent: " + err.Error())
 			return
 		}
+	} else if t.cfg.AsProvider != nil {
+		out.Signatures = t.cfg.AsProvider.Renew(h, m, req.Header, now)
 	}
 
 	p.auth.apply(req.Header, authorization)

@@ -136,7 +136,7 @@ func (a advisor) SignatureLifetime(h *inbox.Handler, sourceID int64) time.Durati
 	if source == nil || h.AsProvider || !asprovider.Fits(h) {
 		return 0
 	}
-	return asprovider.Lifetime(a.catalog, source)
+	return asprovider.UnrenewedLifetime(a.catalog, source)
 }
 
 // RequiredAnswer returns the source's rule for the body of a 200 in words, or "".

@@ -23,14 +23,19 @@ func (c *Catalog) ResignScheme(src *inbox.Source) (resign.Scheme, error) {
 		return resign.Scheme{}, err
 	}
 	scheme := configured.resignScheme()
-	if _, sheet, _ := c.variant(src.Provider, src.Variant); sheet.timestamp.in != nil {
-		scheme.Lifetime = sheet.timestamp.tolerance // the source's own tolerance says nothing about the app's
-	}
+	c.useSheetLifetime(&scheme, src)
 	if len(r.errs) == 0 {
 		configured.dropUnusedIdentity()
 		scheme.NeedsPathToken = configured.needsPathToken()
 	}
 	return scheme, nil
+}
+
+// useSheetLifetime ignores the source's own tolerance, which says nothing about the app's.
+func (c *Catalog) useSheetLifetime(scheme *resign.Scheme, src *inbox.Source) {
+	if _, sheet, _ := c.variant(src.Provider, src.Variant); sheet.timestamp.in != nil {
+		scheme.Lifetime = sheet.timestamp.tolerance
+	}
 }
 
 func (s *spec) resignScheme() resign.Scheme {
@@ -55,6 +60,7 @@ func (s *spec) resignScheme() resign.Scheme {
 		sig.scheme == "jwt-hs256" && s.sample.opened != "": // the claims come from the sample
 		scheme.Kind = resign.SharedSecret
 		scheme.HasPing = s.ping.body != ""
+		scheme.Renewable = s.isRenewable()
 	case sig.isBearer():
 		scheme.Kind = resign.Token
 	}
@@ -76,13 +82,14 @@ func (s *spec) signedPlaces() (places []place) {
 	return places
 }
 
-// Resigner returns the signer for a source's handlers with as_provider. It fails like Configure.
+// Resigner returns the signer for a source's handlers. It fails like Configure.
 func (c *Catalog) Resigner(src *inbox.Source) (resign.Signer, error) {
 	v, err := c.Configure(src) // a Verifier of its own, because compiling more readers changes it
 	if err != nil {
 		return nil, err
 	}
 	s := newResigner(v, src)
+	c.useSheetLifetime(&s.scheme, src)
 	if s.scheme.Kind == resign.SharedSecret {
 		err = s.compileOthers(src)
 	}

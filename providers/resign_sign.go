@@ -50,6 +50,7 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 	}
 	others := s.othersOf(r) // signing removes the pairs of other versions
 	s.setSentAt(r, now)
+	s.setDependents(r)
 	made, err := s.signWith(r, keys, original.Mask, now)
 	if err != nil {
 		return nil, err
@@ -57,6 +58,7 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 	for _, other := range others {
 		same := slices.DeleteFunc(slices.Clone(other.keys), func(k signingKey) bool { return k.text != keys[0][0].text })
 		if len(same) > 0 {
+			other.setDependents(r)
 			// Without a value that it signs, this signature stays as it was. Most apps check the first one.
 			more, _ := other.signWith(r, [][]signingKey{same}, false, now)
 			made = append(made, more...)
@@ -65,13 +67,16 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 	return made, nil
 }
 
-// signWith is like Sign, for the signature that s describes. keys is as from chooseKeys.
-func (s *resigner) signWith(r *resign.Request, keys [][]signingKey, mask bool, now time.Time) (_ []string, err error) {
+func (s *resigner) setDependents(r *resign.Request) {
 	for _, d := range s.dependents {
 		var text string
 		s.read(r, func(c *requestState) { text, _ = d.value(c) })
 		d.place.set(r, text)
 	}
+}
+
+// signWith sets the time and the signature that s describes, and returns its signatures. keys is as from chooseKeys.
+func (s *resigner) signWith(r *resign.Request, keys [][]signingKey, mask bool, now time.Time) (_ []string, err error) {
 	field := s.readField(r)
 	plain := s.scheme.Kind == resign.PlainSecret
 	if !s.setTime(r, field, now) && !plain && len(keys) == 1 && s.signedBy(r, keys[0]) != nil {
@@ -210,16 +215,21 @@ func (s *resigner) setTime(r *resign.Request, field *signatureField, now time.Ti
 	if ts.in == nil || s.keepsTime {
 		return false
 	}
-	var old string
-	s.read(r, func(c *requestState) {
-		s.candidates(c)
-		old, _ = s.timestamp(c)
-	})
+	old := s.signedTime(r)
 	if old == "" && ts.in.isOfBody() {
 		return false
 	}
 	field.set(r, *ts.in, formatTimeLike(old, now, ts.unit))
 	return true
+}
+
+// signedTime returns the request's timestamp as it is written, or "". The sheet must have a timestamp.
+func (s *resigner) signedTime(r *resign.Request) (text string) {
+	s.read(r, func(c *requestState) {
+		s.candidates(c)
+		text, _ = s.timestamp(c)
+	})
+	return text
 }
 
 // formatTimeLike is like formatTime, but keeps the notation of the time that it replaces.

@@ -111,6 +111,7 @@ func TestUnchangedApps(t *testing.T) {
 			if app.expires { // the library does refuse the original signature
 				i.Expect(t, 0, "handlers change "+name+" --as-provider=false")
 				sender.proxied = false
+				sender.isTest = true // or a slow first attempt would get a renewed signature
 				sender.send(t, i, time.Now().Add(-time.Hour))
 				rig.Eventually(t, "the app refuses an old signature", func() bool {
 					return strings.HasPrefix(refusalOf(t, w, name), "answered 400")

@@ -16,6 +16,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/testing/eventstest"
 	"github.com/inboxd/inboxd/internal/testing/long"
@@ -33,6 +34,7 @@ type mockProvider struct {
 	messageType, query string
 	body               []byte
 	proxied            bool // requests have the headers of a proxy
+	isTest             bool // requests are marked as test events
 }
 
 // registerMock registers a source with new secrets, on an instance whose public URL is https://hooks.example.
@@ -83,6 +85,9 @@ func (p *mockProvider) send(t *testing.T, i *rig.Instance, at time.Time) string 
 		signed.Header.Set("X-Forwarded-Proto", "https")
 	}
 	signed.Header.Set("User-Agent", "Provider/1.0")
+	if p.isTest {
+		signed.Header.Set("User-Agent", inbox.TestUserAgent)
+	}
 	url := strings.TrimSuffix(i.Public+signed.Path+"?"+signed.RawQuery+p.query, "?")
 	request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, url, bytes.NewReader(signed.Body))
 	request.Header = signed.Header
@@ -325,13 +330,13 @@ func TestAsProviderChoosesTheSecret(t *testing.T) {
 func TestAsProviderSettings(t *testing.T) {
 	t.Parallel()
 	_, i := startWithPublicURL(t)
-	for _, provider := range []string{"stripe", "github", "sendgrid", "discord", "chargebee", "plaid"} {
+	for _, provider := range []string{"stripe", "linear", "github", "sendgrid", "discord", "chargebee", "plaid"} {
 		i.Expect(t, 0, "sources create "+provider+" --mock --provider "+provider)
 	}
 	const create = "handlers create --to http://127.0.0.1:9 "
-	i.Expect(t, 0, create+"plain --source stripe", "expires after about 5m", "inboxd handlers change plain --as-provider")
-	if _, stderr := i.Say(t, 0, strings.Fields(create+"lasting --source github")...); stderr != "" {
-		t.Errorf("a handler whose signatures don't expire gets advice: %s", stderr)
+	i.Expect(t, 0, create+"plain --source linear", "expires after about 5m", "inboxd handlers change plain --as-provider")
+	if _, stderr := i.Say(t, 0, strings.Fields(create+"lasting --source github --source stripe")...); stderr != "" {
+		t.Errorf("a handler whose signatures don't expire or are renewed gets advice: %s", stderr)
 	}
 	i.Expect(t, 0, create+"keys --as-provider --source discord", "only the provider has the private key", "expires")
 	i.Expect(t, 0, "handlers change keys --source plaid", "the app's check fails")
@@ -458,10 +463,11 @@ func TestFindingSuggestsAsProvider(t *testing.T) {
 	t.Parallel()
 	w, i := startWithPublicURL(t)
 	lenient := map[string]any{"timestamp": map[string]any{"tolerance": "24h"}} // the app's library isn't
-	stripe := registerMock(t, i, "shop", "stripe", "", lenient)
+	// Its time is in the body, so only as_provider renews it.
+	linear := registerMock(t, i, "shop", "linear", "", lenient)
 	url, _ := newRecorder(t, func(received) int { return http.StatusBadRequest })
 	i.Expect(t, 0, "handlers create app --max-retry-count 0 --source shop --to "+url)
-	stripe.send(t, i, time.Now())
+	linear.send(t, i, time.Now())
 	rig.Eventually(t, "the delivery is parked", func() bool {
 		return w.Count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 1
 	})

@@ -65,7 +65,15 @@ func Lifetime(sheets Sheets, source *inbox.Source) time.Duration {
 	return 0
 }
 
-// Suggest returns advice to set as_provider, if the handler lacks it and the signature of one of its sources expires.
+// UnrenewedLifetime is like Lifetime, but also returns 0 if handlers without as_provider get the signature renewed.
+func UnrenewedLifetime(sheets Sheets, source *inbox.Source) time.Duration {
+	if scheme, _ := sheets.ResignScheme(source); scheme.Renewable && !scheme.Splits {
+		return 0
+	}
+	return Lifetime(sheets, source)
+}
+
+// Suggest returns advice to set as_provider, if the handler lacks it and only that can renew a source's signature.
 func Suggest(sheets Sheets, h *inbox.Handler, sources []*inbox.Source) (advice string, ok bool) {
 	if h.AsProvider || !Fits(h) {
 		return "", false
@@ -74,7 +82,7 @@ func Suggest(sheets Sheets, h *inbox.Handler, sources []*inbox.Source) (advice s
 		if !h.SubscribesTo(source.Name) {
 			continue
 		}
-		if lifetime := Lifetime(sheets, source); lifetime > 0 {
+		if lifetime := UnrenewedLifetime(sheets, source); lifetime > 0 {
 			return fmt.Sprintf("The signature of the provider %s expires after about %s. If your app verifies it, the app "+
 				"will refuse later retries and replays. To have each attempt signed again, run: "+
 				"inboxd handlers change %s --as-provider", source.Provider, resign.Short(lifetime), h.Name), true

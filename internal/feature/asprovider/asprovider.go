@@ -1,5 +1,6 @@
 // Package asprovider turns a stored message into the request that its provider would send now. An app that verifies
 // the provider's signature itself then accepts retries and replays, and needs no change to run behind inboxd.
+// For a handler without as_provider, it renews only the time of an old signature.
 package asprovider
 
 import (

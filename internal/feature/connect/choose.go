@@ -212,8 +212,8 @@ func asProvider(source *inbox.Source, scheme resign.Scheme) []Choice {
 	case resign.PlainSecret:
 		c.cost = "An app that checks the password or token of " + source.Provider + " refuses events without it."
 	case resign.SharedSecret:
-		c.cost = "An app that verifies the signature of " + source.Provider + " may refuse retries, replays and fetched " +
-			"events. An app that verifies inboxd's signature doesn't need this."
+		c.cost = "An app that verifies the signature of " + source.Provider + " may refuse some events, such as fetched " +
+			"ones. An app that verifies inboxd's signature doesn't need this."
 	}
 	const forInboxd = " If the app was written for inboxd, accept this finding instead, because the setting changes "
 	switch {

@@ -42,4 +42,8 @@ type Signer interface {
 	// must be SharedSecret or PlainSecret. For the latter, the signatures are the forms in which an app may repeat the
 	// secret. retry is the number of failed attempts, which selects the secret during a rotation.
 	Sign(r *Request, original Original, retry int, now time.Time) (signatures []string, err error)
+	// Renew gives the request's signatures the time now, and returns them. r is the request as it was received. Renew
+	// replaces only signatures that match one of the source's secrets, and uses the same secret. It gives r a new Header,
+	// and changes nothing else. If that isn't possible, or if no such signature has a time, it returns nil.
+	Renew(r *Request, now time.Time) (signatures []string)
 }

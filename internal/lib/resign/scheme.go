@@ -1,6 +1,7 @@
 package resign
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -27,6 +28,8 @@ type Scheme struct {
 	SignsURL bool
 	Splits   bool // the signature covers a batch, of which each item is a message
 	HasPing  bool
+	// Renewable means that a SharedSecret's signature has a time, and that a new one changes only headers.
+	Renewable bool
 	// Parameter is the name of the query parameter that has a PlainSecret, or "".
 	Parameter string
 	// Answer is nil if the provider reads only the status of an answer.
@@ -37,6 +40,17 @@ type Scheme struct {
 	// NeedsPathToken means that the signature doesn't stop every forgery, so the source's URL should be secret. The
 	// scheme of a Signer doesn't set it.
 	NeedsPathToken bool
+}
+
+// usualLifetime is the limit of most providers' libraries.
+const usualLifetime = 5 * time.Minute
+
+// RenewsAt reports whether a signature is renewed if its message has this age. That begins at a tenth of the lifetime,
+// and after 30 s at the latest. The rest is for wrong clocks and stricter apps: Paddle's sheet allows 30 s, but its
+// libraries 5 s.
+func (s Scheme) RenewsAt(age time.Duration) bool {
+	lifetime := min(cmp.Or(s.Lifetime, usualLifetime), usualLifetime)
+	return s.Renewable && age >= lifetime/10
 }
 
 // CheckFails reports whether an app that checks the provider's signature refuses all events, or those that it gets

@@ -1,0 +1,87 @@
+package providers
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"github.com/inboxd/inboxd/internal/lib/resign"
+)
+
+// A renewal changes only the time of a signature. So unlike Sign, it takes nothing on trust: each new signature
+// replaces one that the request has, over the same content and from the same key.
+
+// hasRenewableTime reports whether the signature and its time are both in headers. A token is excluded, because
+// inboxd would take its claims from the sheet's sample.
+func (s *spec) hasRenewableTime() bool {
+	isInHeader := func(p *place) bool { return p != nil && !p.isOfBody() && p.kind != inQuery }
+	return isInHeader(s.timestamp.in) && isInHeader(s.signature.in) && !s.signature.isBearer()
+}
+
+// isRenewable reports whether that is true of any of the sheet's signatures.
+func (s *spec) isRenewable() bool {
+	return s.hasRenewableTime() ||
+		slices.ContainsFunc(s.others, func(other otherSignature) bool { return other.hasRenewableTime() })
+}
+
+// validSignature is one of a sheet's signatures, with the keys whose signatures a request has there.
+type validSignature struct {
+	signer *resigner
+	keys   [][]signingKey // as from chooseKeys
+}
+
+func (s *resigner) Renew(r *resign.Request, now time.Time) (signatures []string) {
+	if !s.scheme.Renewable {
+		return nil
+	}
+	valid := s.validSignatures(r)
+	if !slices.ContainsFunc(valid, func(v validSignature) bool { return v.signer.v.spec.hasRenewableTime() }) {
+		return nil
+	}
+
+	// A signature without a time of its own is made again too, because it may cover the time of another.
+	renewed := *r
+	renewed.Header = r.Header.Clone()
+	for _, v := range valid {
+		made, err := v.signer.signWith(&renewed, v.keys, false, now)
+		if err != nil {
+			return nil
+		}
+		signatures = append(signatures, made...)
+	}
+
+	if renewed.Query != r.Query || !bytes.Equal(renewed.Body, r.Body) {
+		return nil
+	}
+	r.Header = renewed.Header
+	return signatures
+}
+
+// validSignatures returns the signatures of the request that match, whatever their age.
+func (s *resigner) validSignatures(r *resign.Request) (valid []validSignature) {
+	for _, signer := range append([]*resigner{s}, s.othersOf(r)...) {
+		lacksTime := signer.timestamp != nil && signer.signedTime(r) == ""
+		if lacksTime {
+			continue
+		}
+		if keys := signer.usedKeys(r); len(keys) > 0 {
+			valid = append(valid, validSignature{signer, keys})
+		}
+	}
+	return valid
+}
+
+// usedKeys returns one key for each secret whose signature the request has. During a rotation, that can be two.
+func (s *resigner) usedKeys(r *resign.Request) (used [][]signingKey) {
+	for i, key := range s.keys {
+		isKnown := slices.ContainsFunc(used, func(keys []signingKey) bool { return keys[0].secret == key.secret })
+		if isKnown || s.signedBy(r, s.keys[i:i+1]) == nil {
+			continue
+		}
+		used = append(used, s.keys[i:i+1])
+		if !s.v.spec.signature.several {
+			break
+		}
+	}
+	return used
+}
