@@ -86,7 +86,7 @@ func (s *server) TrySubscription(
 			return nil, err
 		}
 		var answer inbox.Answer
-		if h.Subscribes(m.Source, m.MessageType) {
+		if h.Selects(m) {
 			answer = inbox.Ask(s.cfg.Expressions, registered[m.SourceID], &m.Message, []*inbox.Handler{h})[h.ID]
 			if advisor, ok := s.cfg.Expressions.(optional.ExpressionAdvisor); ok && h.Expression != "" {
 				tried.Warnings = append(tried.Warnings,

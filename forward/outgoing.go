@@ -41,7 +41,12 @@ func (f *Forwarder) Outgoing(
 	if err != nil {
 		return nil, err
 	}
-	return f.withBody(m, source, body), nil
+
+	out := f.withBody(m, source, body)
+	if h.TypeInURL && source != nil {
+		out.MessageType = f.routeType(h, source.ID, m)
+	}
+	return out, nil
 }
 
 // isNotice reports whether a message without a registered source is one of inboxd's notices. Unlike the messages of a

@@ -40,7 +40,13 @@ func (l *Listener) Connected() bool { return l.Idle < listenerSilence }
 // Wants reports whether a handler with the listener's subscription would receive the message.
 func (l *Listener) Wants(m *MessageState) bool {
 	h := Handler{Sources: l.Sources, MessageTypes: l.MessageTypes}
-	return m.DupOf == 0 && h.Subscribes(m.Source, m.MessageType)
+	return m.DupOf == 0 && h.Selects(m)
+}
+
+// NeedsItemTypes reports whether Wants can depend on the message's ItemTypes.
+func (l *Listener) NeedsItemTypes(m *MessageState) bool {
+	h := Handler{Sources: l.Sources}
+	return m.DupOf == 0 && h.SubscribesTo(m.Source) && !l.Wants(m)
 }
 
 // ListenerPage contains a listener's next messages, with headers and bodies, in the order of their commits.

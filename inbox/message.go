@@ -36,6 +36,10 @@ type Message struct {
 	// message, so a match on FormerID is a duplicate regardless of the body. Such a FormerID must not be stored or shown.
 	FormerIDIsSecret bool
 
+	// ItemTypes are the distinct types of the items in Body, in their order. It is nil unless an item has another type
+	// than the message. They aren't stored: for a stored message, an ItemTypeReader reads them again.
+	ItemTypes []string
+
 	// LookupValues are the distinct values of the source's lookup keys. Snapshot.Route sets them, and so does a lookup.
 	LookupValues []LookupValue
 	// Scan returns what verification has read of Body. It may be nil, and only saves reading Body again for those

@@ -24,16 +24,18 @@ type Answer struct {
 func Ask(e Expressions, source *Source, m *Message, subscribed []*Handler) map[int64]Answer {
 	var asked []*Handler
 	var texts []string
+	answers := make(map[int64]Answer)
 	for _, h := range subscribed {
-		if h.Expression != "" {
+		if h.asksForEachType(m) {
+			answers[h.ID] = h.askForEachType(e, source, m)
+		} else if h.Expression != "" {
 			asked = append(asked, h)
 			texts = append(texts, h.Expression)
 		}
 	}
 	if len(asked) == 0 {
-		return nil
+		return answers
 	}
-	answers := make(map[int64]Answer, len(asked))
 	for i, answer := range e.Evaluate(m, source, texts) {
 		answers[asked[i].ID] = answer
 	}
@@ -46,7 +48,7 @@ func (h *Handler) Declines(m *MessageState, answer Answer) string {
 	switch {
 	case !h.SubscribesTo(m.Source):
 		return fmt.Sprintf("the handler doesn't subscribe to the source %s", m.Source)
-	case !matchesAny(h.MessageTypes, m.MessageType):
+	case !h.HasType(h.TypeFor(&m.Message)):
 		return fmt.Sprintf("the handler doesn't subscribe to the type %q", m.MessageType)
 	case !h.Admits(m.Source, m.MessageType) && h.Incidents:
 		return fmt.Sprintf("the handler gets notices about incidents instead of %q", m.MessageType)
@@ -62,11 +64,11 @@ func (h *Handler) Declines(m *MessageState, answer Answer) string {
 	return "the handler's expression is false"
 }
 
-// Asks reports whether any handler that subscribes to this source and message type has an expression. If so, routing
+// Asks reports whether any handler that subscribes to a message of this source has an expression. If so, routing
 // must inspect the message's content.
-func (s *Snapshot) Asks(source, messageType string) (hasExpression bool) {
+func (s *Snapshot) Asks(source string, m *Message) (hasExpression bool) {
 	if s.directory == nil || s.directory.hasExpression {
-		s.subscribers(source, messageType, func(h *Handler) { hasExpression = hasExpression || h.Expression != "" })
+		s.selecting(source, m, func(h *Handler) { hasExpression = hasExpression || h.Expression != "" })
 	}
 	return hasExpression
 }
@@ -83,7 +85,7 @@ func (s *Snapshot) Route(source *Source, m *Message) {
 	m.Headers = m.Headers.withFailures(nil)
 	s.readKeys(source.ID, m)
 	hasExpression := false
-	s.subscribers(source.Name, m.MessageType, func(h *Handler) {
+	s.selecting(source.Name, m, func(h *Handler) {
 		m.Routes = append(m.Routes, Route{
 			HandlerID: h.ID, MaxRetryCount: h.MaxRetryCount, InOrder: h.KeepsOrder(m), Delay: h.Delay,
 			LatestOnly: h.LatestOnly && m.OrderingKey != "" && slices.Contains(h.MessageTypes, m.MessageType),

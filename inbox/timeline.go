@@ -153,7 +153,7 @@ func NewTimeline(
 	t.sort()
 	answers := Ask(now.Expressions, now.SourceByID(m.SourceID), &m.Message,
 		slices.DeleteFunc(slices.Clone(now.Handlers), func(h *Handler) bool {
-			return runs[h.ID] || !h.Subscribes(m.Source, m.MessageType)
+			return runs[h.ID] || !h.Selects(m)
 		}))
 	for _, h := range now.Handlers {
 		if !runs[h.ID] {
@@ -408,7 +408,7 @@ func (t *Timeline) addLive(d DeliveryState, attempts []AttemptEntry) {
 
 // whyNot explains why a handler has no delivery of the message.
 func whyNot(m *MessageState, h *Handler, answers map[int64]Answer) string {
-	if m.Erased() && h.Subscribes(m.Source, m.MessageType) {
+	if m.Erased() && h.Selects(m) {
 		return "the handler subscribes to the source and the type, but the message was erased"
 	}
 	if reason := h.Declines(m, answers[h.ID]); reason != "" {

@@ -359,6 +359,6 @@ func (s *submission) route(snapshot *inbox.Snapshot) {
 // snapshot requires evaluating expressions.
 func (s *submission) needsExpressions(snapshot *inbox.Snapshot) bool {
 	return s.version != snapshot.Version && slices.ContainsFunc(s.messages, func(m inbox.Message) bool {
-		return snapshot.Asks(s.source.Name, m.MessageType)
+		return snapshot.Asks(s.source.Name, &m)
 	})
 }

@@ -65,7 +65,7 @@ func newSubmission(source *inbox.Source, header http.Header, items []providers.I
 			BizKey: item.BizKey, BizScope: item.BizScope, OrderingKey: item.OrderingKey,
 			ContentType: strings.ToValidUTF8(contentType, "\uFFFD"), Headers: headers,
 			Body: item.Body, BodyHash: [16]byte(sum[:16]),
-			Compared: item.Compared, OwnMessage: item.OwnMessage, TypeRule: item.TypeRule,
+			Compared: item.Compared, OwnMessage: item.OwnMessage, TypeRule: item.TypeRule, ItemTypes: item.ItemTypes,
 			FormerID: item.FormerID, FormerIDIsSecret: item.FormerIDIsSecret, Scan: item.Scan,
 		}
 		s.bytes += len(item.Body)

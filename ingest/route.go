@@ -14,7 +14,7 @@ var errRoutingFull = fmt.Errorf("too many requests of the source wait for handle
 func (s *Server) routeRequest(a *arrival, submitted *submission, snapshot *inbox.Snapshot) error {
 	ahead := a.in.routing.Add(a.reserved) - a.reserved
 	defer a.in.routing.Add(-a.reserved)
-	asks := func(m inbox.Message) bool { return snapshot.Asks(submitted.source.Name, m.MessageType) }
+	asks := func(m inbox.Message) bool { return snapshot.Asks(submitted.source.Name, &m) }
 	if ahead >= s.intake.limit/2 && slices.ContainsFunc(submitted.messages, asks) {
 		return errRoutingFull
 	}

@@ -108,6 +108,7 @@ func spooledSubmission(r *spool.Request, in *ingress, now time.Time) *submission
 		if in.verifier != nil {
 			m.Compared = in.verifier.Compared(!r.Whole)
 			m.TypeRule = spooledTypeRule(m, in.verifier.TypeRule(!r.Whole))
+			m.ItemTypes = in.verifier.ItemTypes(m) // an earlier release spools none
 		} else {
 			m.TypeRule = cmp.Or(m.TypeRule, messagetype.UnknownRule)
 		}

@@ -15,14 +15,40 @@ import (
 // WithExpressions sets the evaluator for handlers' expressions. Without it, no handler may have an expression.
 func WithExpressions(e inbox.Expressions) Option { return func(db *DB) { db.expressions = e } }
 
+// ItemTypes returns the reader for a source's stored messages, or nil if their items never have other types.
+func (db *DB) ItemTypes(sourceID int64) inbox.ItemTypeReader {
+	return db.sourceKeys.Of(sourceID).ItemTypes
+}
+
+// Message returns a message with its headers, body, item types and deliveries, or ErrNotFound.
+func (db *DB) Message(ctx context.Context, id int64) (*inbox.MessageState, error) {
+	m, err := db.browseDB.Message(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if read := db.ItemTypes(m.SourceID); read != nil {
+		m.ItemTypes = read(&m.Message)
+	}
+	return m, nil
+}
+
 // subscribers returns the handlers whose subscription matches a stored message, and those whose expression was stopped.
-// stopped has the reasons of the latter. It reads the message's headers and body only if an expression needs them.
+// stopped has the reasons of the latter. It reads the message's headers and body only if the result depends on them.
 func (db *DB) subscribers(
 	ctx context.Context, conn pg.Conn, m *inbox.MessageState, registered []*inbox.Handler,
 ) (subscribed []*inbox.Handler, stopped map[inbox.DeliveryID]string, _ error) {
+	needsItemTypes := func(h *inbox.Handler) bool {
+		return h.SubscribesTo(m.Source) && (!h.Selects(m) || h.Expression != "")
+	}
+	if slices.ContainsFunc(registered, needsItemTypes) {
+		if err := browse.AddItemTypes(ctx, conn, db.ItemTypes, m); err != nil {
+			return nil, nil, err
+		}
+	}
+
 	asks := false
 	for _, h := range registered {
-		if h.Subscribes(m.Source, m.MessageType) {
+		if h.Selects(m) {
 			subscribed = append(subscribed, h)
 			asks = asks || h.Expression != ""
 		}

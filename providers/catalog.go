@@ -411,6 +411,7 @@ func (c *Catalog) configured(src *inbox.Source) (spec, *reader, error) {
 	configured.items.identity = identitySpec{}
 	r.object(settings, configured.members(r))
 	configured.keyChosen = configured.messageIdentity().orderingKey != nil
+	configured.hasBuiltInType = s.builtIn && configured.items.identity.over(configured.identity).messageType == nil
 	configured.items.identity = configured.items.identity.over(configured.identity.over(each))
 	// A sheet only suggests a business key. Only the source's owner knows which facts must be delivered once.
 	bizKey := configured.identity.bizKey

@@ -28,6 +28,8 @@ type compiler struct {
 	hmac     func([]byte) []byte        // uses the source's first secret; nil unless the scheme is hmac
 	token    string                     // the source's first token; "" unless the scheme is token
 
+	within []step // the path of the value in which json and cloudevent places are read; nil for the body
+
 	// skipsUnusable lets a condition go on to its next value after an unusable one. Verification must never do that.
 	skipsUnusable bool
 }
@@ -68,7 +70,11 @@ func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *
 		each := s.items.identity.over(s.identity)
 		v.each = s.compileIdentity(b, each)
 		v.each.typeRule = v.compileTypeRule(each, v.each.kind)
+		v.each.itemTypes = s.compileNestedTypes(b)
+	} else {
+		v.whole.itemTypes = s.compileItemTypes(b)
 	}
+	v.storedItems = s.newStoredItems(secrets)
 	for _, h := range s.handshake {
 		v.handshakes = append(v.handshakes, h.compile(b))
 	}

@@ -182,7 +182,9 @@
 //	items             in (the json place of an array; json:$ if the body is the array), split (true: each element is a
 //	                  message, and places in the body refer to the element), and any of the keys above that differ
 //	                  for an element. A request with an empty array is one message. With optional: true, so is a request
-//	                  without the array
+//	                  without the array. Without split, a request is also routed by the type of each element: the one
+//	                  that the request would have with that element first. If message_type doesn't read the first
+//	                  element, it is the type that the element would have with split
 //	handshake         a list of:
 //	                    when         conditions that identify the handshake
 //	                    signed       it is signed like a message

@@ -19,6 +19,8 @@ type identity struct {
 	compared func(body []byte) []byte // the part of a body to compare; nil compares all of it
 	typeRule *messagetype.Rule        // nil if the type depends on no header
 	unhashed *identity                // reads the id of earlier releases if that contains a secret; otherwise nil
+
+	itemTypes *itemTypes // nil if a message has no items
 }
 
 func (s identitySpec) compile(b *compiler) *identity {

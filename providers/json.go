@@ -405,6 +405,20 @@ func (w *planNode) markAmbiguous(values []value) {
 	}
 }
 
+// rescan fills the slots of w and its descendants from another value, which must be valid JSON.
+func (w *planNode) rescan(raw []byte, values []value) {
+	w.forget(values)
+	s := scanner{data: raw, values: values}
+	s.value(w)
+}
+
+func (w *planNode) forget(values []value) {
+	values[w.slot] = value{}
+	for _, child := range w.children {
+		child.want.forget(values)
+	}
+}
+
 func (s *scanner) word(word string) bool {
 	if string(s.data[s.pos:min(len(s.data), s.pos+len(word))]) != word {
 		return false

@@ -58,8 +58,28 @@ func (s *spec) messageIdentity() identitySpec {
 // type. A message without an ordering key has no object. names reports whether messages of a type can have an object.
 //
 // An ordering key that the user chose counts as the object. That of a built-in sheet may be a parent, so only the
-// sheet's rules count.
+// sheet's rules count. A message with several items has no object, because a newer state of one doesn't replace all.
 func (c *Catalog) Objects(src *inbox.Source) (read func(*inbox.Message) string, names func(messageType string) bool) {
+	readObject, names := c.objects(src)
+	s, _, _ := c.configured(src)
+	items := s.newStoredItems(src.Secrets)
+	if items == nil {
+		return readObject, names
+	}
+
+	isBatch := items.hasSeveral
+	if src.Provider == inbox.ProviderQueue { // any producer may send an array as one state
+		isBatch = func(m *inbox.Message) bool { return items.types(m) != nil }
+	}
+	return func(m *inbox.Message) string {
+		if object := readObject(m); object != "" && !isBatch(m) {
+			return object
+		}
+		return ""
+	}, names
+}
+
+func (c *Catalog) objects(src *inbox.Source) (read func(*inbox.Message) string, names func(messageType string) bool) {
 	storedKey := func(m *inbox.Message) string { return m.OrderingKey }
 	if src.Provider == inbox.ProviderOutbox {
 		return storedKey, func(string) bool { return true }

@@ -250,7 +250,7 @@ func (p place) compile(b *compiler) textReader {
 		without := strings.Split(p.name, "|")
 		return func(c *requestState) (string, bool) { return c.formTexts(without) }
 	case inJSON:
-		slot := b.wanted.add(p.path)
+		slot := b.wanted.add(slices.Concat(b.within, p.path))
 		return func(c *requestState) (string, bool) {
 			v := c.json(&b.wanted, slot)
 			return c.textOf(v, c.document(), c.valid)

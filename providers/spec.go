@@ -47,6 +47,10 @@ type spec struct {
 	partlyPerTenant []string     // the same for places where most ids are unique across tenants
 	keyChosen       bool         // the source's settings have the ordering key
 
+	// hasBuiltInType is set if a built-in sheet defines the type. Each array of which it reads the first element is then
+	// a list of events. In a user's template, such as {json:tags[0]}, only the array of the items is.
+	hasBuiltInType bool
+
 	warnings       []string // how messages can be forged or missed, and how to prevent it
 	pathToken      *bool    // whether sources need a secret URL; nil if the sheet doesn't say
 	unsignedPlaces []string // declared unsigned places that ids, types or keys depend on

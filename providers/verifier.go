@@ -54,6 +54,8 @@ type Item struct {
 	Compared func(body []byte) []byte
 	// TypeRule is set if the type depends on a header; see inbox.Message.
 	TypeRule *messagetype.Rule
+	// ItemTypes is set if Body has items of other types than MessageType; see inbox.Message.
+	ItemTypes []string
 	// FormerID is the id that earlier releases gave the message, if it differs; see inbox.Message.
 	FormerID string
 	// FormerIDIsSecret is set if FormerID contains a secret. MessageID has the secret's hash instead.
@@ -157,6 +159,8 @@ type Verifier struct {
 	whole   *identity
 	each    *identity // for the items of a split request
 	query   queryRules
+
+	storedItems *storedItems // nil if the sheet describes no items
 
 	keepsScan bool // see keptScan
 }
@@ -319,6 +323,7 @@ func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reaso
 		// Anyone could have sent this message. So it gets no keys: it must not block or replace another message.
 		item.OwnMessage = true
 		item.Remarks = c.remarks
+		item.ItemTypes = as.itemTypes.of(c, item.MessageType)
 		return item, ""
 	}
 	item.OrderingKey, _ = as.order(c)
@@ -330,6 +335,7 @@ func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reaso
 		}
 	}
 	item.Remarks = c.remarks
+	item.ItemTypes = as.itemTypes.of(c, item.MessageType)
 	item.Scan = v.keepScan(c)
 	return item, ""
 }

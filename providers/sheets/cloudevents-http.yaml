@@ -1,7 +1,7 @@
 name: cloudevents-http
 about: >-
   Give the sender the source's URL and a long random bearer token, and enter the token here. Variant access-token-query
-  reads it from ?access_token= in the URL. If the sender sends batches, set items.split.
+  reads it from ?access_token= in the URL. With items.split, each event of a batch is a message.
 facts:
   vendor: CloudEvents
   category: generic

@@ -15,9 +15,8 @@ facts:
       GoCardless promises only the link to an event's own resource.
     - >-
       The events of one request may overtake each other, such as a subscription and its mandate. With the settings
-      {"items": {"split": false}}, your app gets each request whole. Requests then have no type, so a handler that
-      subscribes to types gets none of them. They aren't ordered, one failing event repeats them all, and the gap check
-      can't be used.
+      {"items": {"split": false}}, your app gets each request whole. Requests then aren't ordered, one failing event
+      repeats them all, and the gap check can't be used.
     - >-
       Detail: A request contains up to 250 events. inboxd stores each as a message, in one transaction.
     - >-

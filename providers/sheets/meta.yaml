@@ -11,9 +11,7 @@ facts:
   timeout: 5s to 20s (reported)
   retries: with backoff for 36 h, or for 7 days in WhatsApp (reported)
   pitfalls:
-    - >-
-      A request may contain many changes, and gets the type of the first. With items.split, each entry is a separate
-      message.
+    - A request may contain many changes. With items.split, each entry is a separate message.
     - >-
       Events arrive more than once and in any order. A status may arrive before the API call that sent the message
       returns.

@@ -11,7 +11,7 @@ facts:
     after 10 s, 20 s, 30 s, 5 min, 20 min, 2 h and 4 h, then every 6 h. Later events may wait. Find missed events with
     the API's change data capture.
   pitfalls:
-    - A request may contain events of several companies. Unless it is split, it gets the type of the first event.
+    - A request may contain events of several companies.
     - An event contains only ids. Fetch the details from the API.
     - Intuit's older format (eventNotifications) is accepted too, but only CloudEvents can be split.
   sources: [developer.intuit.com/app/developer/qbo/docs/develop/webhooks, its page best-practices]

@@ -10,9 +10,7 @@ facts:
   timeout: 5s
   retries: with backoff for 24 h (reported), and then disables the webhook until Xero has tested it again
   pitfalls:
-    - >-
-      A request may contain events of several kinds and organisations. Unless it is split, it gets the type of the
-      first event.
+    - A request may contain events of several kinds and organisations.
     - An event contains only ids. Fetch the details from the API.
   sources: [developer.xero.com/documentation/guides/webhooks]
 

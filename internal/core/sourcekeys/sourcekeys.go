@@ -1,5 +1,5 @@
 // Package sourcekeys says what the keys of a source's messages mean: which lane a message joins, of which object it is
-// a state, and whether a key is counted for each tenant.
+// a state, and whether a key is counted for each tenant. It also finds the reader of their items' types.
 package sourcekeys
 
 import (
@@ -18,6 +18,7 @@ type keySheets interface {
 	Objects(*inbox.Source) (read func(*inbox.Message) string, names func(messageType string) bool)
 	PerTenant(*inbox.Source) (orderingKey, bizKey bool)
 	LanesPerTenant(*inbox.Source) bool
+	ItemTypes(*inbox.Source) inbox.ItemTypeReader
 }
 
 // parentSheets is the part that sheets with parent keys need in addition.
@@ -36,6 +37,7 @@ type Keys struct {
 	OwnKey                       func(*inbox.Message) string // nil if no message has its parent's key
 	OrderPerTenant, BizPerTenant bool
 	Lanes                        LaneRule
+	ItemTypes                    inbox.ItemTypeReader // nil if a message's items never have other types
 
 	source *inbox.Source // a snapshot keeps the pointer of an unchanged source
 	object func(*inbox.Message) string
@@ -72,6 +74,7 @@ func (r *Reader) OfSource(source *inbox.Source) *Keys {
 	}
 	keys := &Keys{source: source, Lanes: laneRuleOf(sheets, source)}
 	keys.object, _ = sheets.Objects(source)
+	keys.ItemTypes = sheets.ItemTypes(source)
 	if parents, ok := sheets.(parentSheets); ok {
 		keys.OwnKey = parents.OwnKey(source)
 	}

@@ -2,13 +2,17 @@
 package tail
 
 import (
+	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
 // DB runs the SQL of the tail and of listeners. postgres.DB embeds it, so each exported method is a public name.
 type DB struct {
-	pool pg.Pool
+	pool      pg.Pool
+	itemTypes browse.ItemTypeReaders
 }
 
 // NewDB returns a DB that runs its statements on pool.
-func NewDB(pool pg.Pool) *DB { return &DB{pool: pool} }
+func NewDB(pool pg.Pool, itemTypes browse.ItemTypeReaders) *DB {
+	return &DB{pool: pool, itemTypes: itemTypes}
+}

@@ -64,6 +64,9 @@ func (db *DB) selectForListener(
 	size := 0
 	for span := p.Span; span.Table < len(listenerTables); span.Table, span.After = span.Table+1, (tailRowKey{}) {
 		part, err := listenerTables[span.Table](ctx, db, f, p.Seen, span)
+		if err == nil {
+			err = db.addItemTypes(ctx, l, part.events)
+		}
 		if err != nil {
 			return page, nil, err
 		}
@@ -90,6 +93,17 @@ func (db *DB) selectForListener(
 	}
 	page.Next = tailPosition{Seen: p.Span.Until}.String()
 	return page, before, nil
+}
+
+// addItemTypes reads the item types of the messages that the listener may want for one of their items.
+func (db *DB) addItemTypes(ctx context.Context, l *inbox.Listener, events []tailed) error {
+	var undecided []*inbox.MessageState
+	for _, e := range events {
+		if l.NeedsItemTypes(e.Message) {
+			undecided = append(undecided, e.Message)
+		}
+	}
+	return browse.AddItemTypes(ctx, db.pool, db.itemTypes, undecided...)
 }
 
 // reserve takes the budget for the payloads of the first messages, and returns their number.

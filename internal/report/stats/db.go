@@ -13,6 +13,8 @@ import (
 type DB struct {
 	pool pg.Pool
 	core Core
+
+	sampled sampledTypes
 }
 
 // Core is what the statistics need of the registry and the breakers.
@@ -23,6 +25,10 @@ type Core interface {
 	HandlersWithBreakers(ctx context.Context, ids []int64) ([]*inbox.Handler, error)
 	// OpenBreakers returns the open breakers by their handlers' ids.
 	OpenBreakers(ctx context.Context) (map[int64]inbox.OpenBreaker, error)
+	// Snapshot returns the current sources and handlers.
+	Snapshot() *inbox.Snapshot
+	// ItemTypes returns the reader for a source's stored messages, or nil if their items never have other types.
+	ItemTypes(sourceID int64) inbox.ItemTypeReader
 }
 
 // NewDB returns a DB that runs its statements on pool.

@@ -161,11 +161,9 @@ func (db *DB) CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 func (db *DB) collectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (inbox.UnroutedCursor, error) {
 	next := from
 	seen := int64(0)
+	added := false
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
-		var (
-			added bool
-			now   time.Time
-		)
+		var now time.Time
 		err := tx.QueryRow(ctx, collectUnrouted, pg.Planned, pgx.StrictNamedArgs{
 			"after": from.After, "look": unroutedLook, "settle": unroutedSettle, "kept": unroutedKept,
 		}).Scan(&next.After, &seen, &added, &now, &next.Changes)
@@ -187,6 +185,9 @@ func (db *DB) collectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (i
 		_, err = tx.Exec(ctx, trimUnrouted, pg.Planned, pgx.StrictNamedArgs{"kept": unroutedKept})
 		return err
 	})
+	if err == nil {
+		err = db.chooseUnroutedTypes(ctx, added || !next.CheckedAt.Equal(from.CheckedAt))
+	}
 	if err == nil {
 		// Not in the transaction: a frozen instance would keep the row of the leader's lease locked.
 		_, err = db.pool.Exec(ctx, saveUnroutedScan, pgx.StrictNamedArgs{"seen": seen, "changes": next.Changes})
