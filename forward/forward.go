@@ -59,7 +59,7 @@ type Config struct {
 	// from. Nil means that there is no name.
 	Installation func() string
 
-	// AsProvider is required if any handler has as_provider.
+	// AsProvider is required if any handler has as_provider. Without it, no provider's signature is renewed.
 	AsProvider *asprovider.Builder
 
 	// ConsoleURL returns the URL of the console for the links in alerts, or "" if it is unknown. It may be nil.
