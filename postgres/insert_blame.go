@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 
@@ -15,8 +16,8 @@ import (
 var errRollBack = errors.New("the transaction was only a test")
 
 // blame decides whether a batch has failed for its content, or because no message can be stored. Somebody's trigger,
-// column or key can do either, with the same SQLSTATE. So blame inserts messages with other content in the same way, and
-// rolls that back. It returns ErrRefused if they were accepted, and otherwise failed.
+// column or key can do either, with the same SQLSTATE. So blame inserts messages with other content in the same way,
+// and rolls that back. It returns ErrRefused if they were accepted, and otherwise failed.
 func (db *DB) blame(ctx context.Context, version int64, batch []inbox.Message, failed error) error {
 	neutral := make([]inbox.Message, len(batch))
 	for i := range batch {
@@ -50,9 +51,11 @@ func withoutContent(m *inbox.Message) inbox.Message {
 		}
 		return rand.Text()
 	}
+	body := fmt.Appendf(nil, `{"id": %q}`, rand.Text()) // a unique key may cover it
+	hash := sha256.Sum256(body)
 	neutral := inbox.Message{
 		SourceID: m.SourceID, MessageID: rand.Text(), MessageType: replaced(m.MessageType), BizKey: replaced(m.BizKey),
-		OrderingKey: replaced(m.OrderingKey), ContentType: "application/json", Body: []byte("{}"),
+		OrderingKey: replaced(m.OrderingKey), ContentType: "application/json", Body: body, BodyHash: [16]byte(hash[:]),
 	}
 	for _, v := range m.LookupValues {
 		neutral.LookupValues = append(neutral.LookupValues, inbox.LookupValue{Key: v.Key, Value: rand.Text()})

@@ -80,7 +80,7 @@ ALTER TABLE inbox_key ADD FOREIGN KEY (source_id) REFERENCES known NOT VALID`,
 func TestOneRowCanFailAnothersRule(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]string{
-		"a unique index": `CREATE UNIQUE INDEX one_of_type ON inbox_message (message_type, source_id, received_at)`,
+		"a unique index": `CREATE UNIQUE INDEX one_body ON inbox_message (md5(body), received_at)`,
 		"a trigger": `
 CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM NEW.message_id::integer; RETURN NEW; END $$;
 CREATE TRIGGER log BEFORE INSERT ON inbox_key FOR EACH ROW WHEN (NEW.message_id = 'm2') EXECUTE FUNCTION log()`,
@@ -91,8 +91,7 @@ CREATE TRIGGER log BEFORE INSERT ON inbox_key FOR EACH ROW WHEN (NEW.message_id 
 			f.Exec(t, change)
 
 			batch := []inbox.Message{f.NewMessage("m1"), f.NewMessage("m2")}
-			batch[0].MessageType = "paid"
-			batch[1].MessageType = "paid"
+			batch[1].Body = batch[0].Body
 			if _, err := f.Insert(t.Context(), f.Version, batch); !errors.Is(err, inbox.ErrRefused) {
 				t.Errorf("Insert = %v, want ErrRefused", err)
 			}
