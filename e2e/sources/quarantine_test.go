@@ -454,7 +454,7 @@ WHERE message_id = 'e' || n - 1`)
 	}
 }
 
-// TestQuarantineShowsNoSecret: an account sends Flutterwave's v3, whose header is the secret itself, to a source for v4.
+// TestQuarantineShowsNoSecret: Flutterwave's v3, whose header is the secret itself, reaches a source for v4.
 func TestQuarantineShowsNoSecret(t *testing.T) {
 	t.Parallel()
 	const secret, later = "the-secret-hash-of-today", "the-secret-hash-of-tomorrow"

@@ -11,7 +11,6 @@ import { Mark } from '../lib/status'
 import { Columns } from '../lib/table'
 import { inUTC, Time } from '../lib/time'
 import type { Me } from '../signin'
-import { Warnings } from '../sources/provider'
 
 type Token = Schemas['Token']
 
@@ -92,7 +91,6 @@ export function Tokens({ me }: { me: Me }): JSX.Element {
         <div class="made" role="status">
           <p>The token of {made.token.name}:</p>
           <OneTimeSecret text={made.secret} label="Copy the token" />
-          <Warnings items={made.warnings} />
         </div>
       )}
       {list.data === undefined ? (

@@ -2,6 +2,7 @@ package usage_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,7 +20,7 @@ func TestEveryEmptyValueIsRefused(t *testing.T) {
 		words := strings.Fields(cli.CommandLineOf(command))[1:]
 		parser := parserFor(t, words...)
 		refused := func(more ...string) bool {
-			line := append(words[:len(words):len(words)], more...)
+			line := append(slices.Clip(words), more...)
 			k, err := kong.Trace(parser, line)
 			if err != nil || k.Error != nil { // such as an empty number
 				return true
