@@ -138,7 +138,8 @@ func TestOldSignatureOfEverySheet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	hasTimeInBody := []string{"linear", "mailgun", "usps"}
+	// Twitch's time is also that of the event. The others have their time in the body.
+	keepsTime := []string{"linear", "mailgun", "usps", "twitch"}
 	renewed := 0
 	for _, provider := range catalog.Names() {
 		sheet, _ := catalog.Provider(provider)
@@ -155,7 +156,7 @@ func TestOldSignatureOfEverySheet(t *testing.T) {
 			e := newWaitingEvent(t, provider, variant)
 			got, changed := e.renewed(t)
 			name := provider + " " + variant
-			if want := scheme.HasTime && !slices.Contains(hasTimeInBody, provider); (changed != nil) != want {
+			if want := scheme.HasTime && !slices.Contains(keepsTime, provider); (changed != nil) != want {
 				t.Errorf("%s: the headers %v have changed, want a renewal: %t", name, changed, want)
 			}
 			if changed == nil {

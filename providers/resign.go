@@ -61,6 +61,7 @@ func (s *spec) resignScheme() resign.Scheme {
 		scheme.Kind = resign.SharedSecret
 		scheme.HasPing = s.ping.body != ""
 		scheme.Renewable = s.isRenewable()
+		scheme.SharesHeaders = s.signature.in != nil && s.signature.in.name == "Webhook-Signature"
 	case sig.isBearer():
 		scheme.Kind = resign.Token
 	}

@@ -18,8 +18,18 @@ func (s *spec) hasRenewableTime() bool {
 	return isInHeader(s.timestamp.in) && isInHeader(s.signature.in) && !s.signature.isBearer()
 }
 
-// isRenewable reports whether that is true of any of the sheet's signatures.
+// signsEventTime reports whether the signature's time is also that of the event, as with Twitch. An app that keeps the
+// newest state by it would take a retried event for the newest.
+func (s *spec) signsEventTime() bool {
+	isSignedTime := func(t template) bool { return t.is(*s.timestamp.in) }
+	return s.timestamp.in != nil && slices.ContainsFunc(s.identityOfMessages().eventTime.from, isSignedTime)
+}
+
+// isRenewable reports whether any of the sheet's signatures has a time that may be renewed.
 func (s *spec) isRenewable() bool {
+	if s.signsEventTime() {
+		return false
+	}
 	return s.hasRenewableTime() ||
 		slices.ContainsFunc(s.others, func(other otherSignature) bool { return other.hasRenewableTime() })
 }

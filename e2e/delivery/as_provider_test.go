@@ -335,6 +335,10 @@ func TestAsProviderSettings(t *testing.T) {
 	}
 	const create = "handlers create --to http://127.0.0.1:9 "
 	i.Expect(t, 0, create+"plain --source linear", "expires after about 5m", "inboxd handlers change plain --as-provider")
+	i.Expect(t, 0, "sources create standard --mock --provider standard-webhooks")
+	i.Expect(t, 0, create+"shared-headers --source standard", "inboxd handlers change shared-headers --as-provider")
+	i.Expect(t, 0, "sources create hubspot --mock --provider hubspot --new-path-token")
+	i.Expect(t, 0, create+"signed-url --source hubspot", "inboxd handlers change signed-url --as-provider")
 	if _, stderr := i.Say(t, 0, strings.Fields(create+"lasting --source github --source stripe")...); stderr != "" {
 		t.Errorf("a handler whose signatures don't expire or are renewed gets advice: %s", stderr)
 	}

@@ -2,6 +2,7 @@ package asprovider
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -67,7 +68,10 @@ func Lifetime(sheets Sheets, source *inbox.Source) time.Duration {
 
 // UnrenewedLifetime is like Lifetime, but also returns 0 if handlers without as_provider get the signature renewed.
 func UnrenewedLifetime(sheets Sheets, source *inbox.Source) time.Duration {
-	if scheme, _ := sheets.ResignScheme(source); scheme.Renewable && !scheme.Splits {
+	scheme, _ := sheets.ResignScheme(source)
+	hasPathToken := slices.ContainsFunc(source.AccessKeys, func(key inbox.AccessKey) bool { return !key.Basic() })
+	signsOtherURL := scheme.SignsURL && (hasPathToken || source.KeepPath)
+	if scheme.Renewable && !scheme.Splits && !scheme.SharesHeaders && !signsOtherURL {
 		return 0
 	}
 	return Lifetime(sheets, source)

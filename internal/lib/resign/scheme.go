@@ -30,6 +30,8 @@ type Scheme struct {
 	HasPing  bool
 	// Renewable means that a SharedSecret's signature has a time, and that a new one changes only headers.
 	Renewable bool
+	// SharesHeaders means that the signature's headers have the names of inboxd's own, which take their place.
+	SharesHeaders bool
 	// Parameter is the name of the query parameter that has a PlainSecret, or "".
 	Parameter string
 	// Answer is nil if the provider reads only the status of an answer.
