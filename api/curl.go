@@ -140,19 +140,16 @@ func (s *server) GetDeliveryRequest(
 	if err != nil {
 		return nil, err
 	}
-	if handlers[i].TypeInURL {
-		out.MessageType = handlers[i].TypeFor(&m.Message)
-	}
 	claim := inbox.Claim{DeliveryID: id, RetryCount: d.RetryCount, ClaimSeq: d.ClaimSeq, ReplayNo: d.ReplayNo}
 	header, err := s.cfg.Request(handlers[i], m.Source, claim, out)
 	if err != nil {
 		return nil, &apiError{kind: ProblemConflict, detail: "The request can't be signed: " + err.Error() + "."}
 	}
 	if h := handlers[i]; h.TypeInURL {
-		if h.URL, err = messagetype.FillURL(h.URL, out.MessageType); err != nil {
+		if h.URL, err = messagetype.FillURL(h.URL, m.MessageType); err != nil {
 			return nil, conflict("There is no request, because %v.", err)
 		}
-		h.SignedURL, _ = messagetype.FillURL(h.SignedURL, out.MessageType) // the type has just passed
+		h.SignedURL, _ = messagetype.FillURL(h.SignedURL, m.MessageType) // the type has just passed
 	}
 	to := or(request.Params.To, "")
 	if to == "" {

@@ -52,9 +52,6 @@ type Config struct {
 	// SignatureHeader returns the name of the header that has the signature of a source's requests, or "". It may be nil.
 	SignatureHeader func(*inbox.Source) string
 
-	// ItemTypes returns the reader for the messages of a source, or nil. Handlers with type_in_url need it. It may be nil.
-	ItemTypes func(sourceID int64) inbox.ItemTypeReader
-
 	// Installation returns the installation's name for Request and ListenerHeader, which have no stored claim to take it
 	// from. Nil means that there is no name.
 	Installation func() string
@@ -132,9 +129,6 @@ func (f *Forwarder) target(h *inbox.Handler) target {
 func (f *Forwarder) Forward(
 	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
 ) inbox.Result {
-	if h.TypeInURL && !h.BuildsBody() { // otherwise Outgoing has chosen the type
-		m = withType(m, f.routeType(h, c.SourceID, m))
-	}
 	return f.target(h).forward(ctx, h, source, c, m)
 }
 

@@ -41,12 +41,7 @@ func (f *Forwarder) Outgoing(
 	if err != nil {
 		return nil, err
 	}
-
-	out := f.withBody(m, source, body)
-	if h.TypeInURL && source != nil {
-		out.MessageType = f.routeType(h, source.ID, m)
-	}
-	return out, nil
+	return f.withBody(m, source, body), nil
 }
 
 // isNotice reports whether a message without a registered source is one of inboxd's notices. Unlike the messages of a

@@ -27,27 +27,3 @@ func route(req *http.Request, h *inbox.Handler, messageType string) (signedURL s
 	req.URL = &target
 	return messagetype.FillURL(h.SignedURL, messageType)
 }
-
-// routeType returns the type whose route gets a message. If the handler subscribes only to the type of a later item,
-// the app may have no route for the message's own type.
-func (f *Forwarder) routeType(h *inbox.Handler, sourceID int64, m *inbox.Message) string {
-	readers := f.http.cfg.ItemTypes
-	if readers == nil || h.HasType(m.MessageType) {
-		return m.MessageType
-	}
-	read := readers(sourceID)
-	if read == nil {
-		return m.MessageType
-	}
-	return h.TypeFor(&inbox.Message{MessageType: m.MessageType, ItemTypes: read(m)})
-}
-
-// withType doesn't change m, which other handlers share.
-func withType(m *inbox.Message, messageType string) *inbox.Message {
-	if messageType == m.MessageType {
-		return m
-	}
-	typed := *m
-	typed.MessageType = messageType
-	return &typed
-}

@@ -1,10 +1,7 @@
 package inbox
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 )
 
 // Some providers put several events into one request. If it is stored whole, the message has only one type, usually
@@ -22,7 +19,7 @@ func (h *Handler) Selects(m *MessageState) bool {
 // TypeFor returns the type for which the handler gets a message. That is the message's own type, unless the handler
 // subscribes only to that of an item.
 func (h *Handler) TypeFor(m *Message) string {
-	if len(m.ItemTypes) == 0 || h.HasType(m.MessageType) {
+	if len(m.ItemTypes) == 0 || !h.takesAnyItem() || h.HasType(m.MessageType) {
 		return m.MessageType
 	}
 	if at := slices.IndexFunc(m.ItemTypes, h.HasType); at >= 0 {
@@ -30,6 +27,11 @@ func (h *Handler) TypeFor(m *Message) string {
 	}
 	return m.MessageType
 }
+
+// takesAnyItem reports whether the type of any item may select the handler. An expression, a transform and a route by
+// type assume that the request begins with the subscribed event. With `body[0].objectId`, a transform for deletions
+// would delete the contact that the first item has created.
+func (h *Handler) takesAnyItem() bool { return h.Expression == "" && h.Transform == "" && !h.TypeInURL }
 
 // HasType reports whether one of the handler's MessageTypes matches a type.
 func (h *Handler) HasType(messageType string) bool { return matchesAny(h.MessageTypes, messageType) }
@@ -50,50 +52,17 @@ func (s *Snapshot) selecting(source string, m *Message, do func(*Handler)) {
 	}
 	s.subscribers(source, m.MessageType, once)
 	for _, itemType := range m.ItemTypes {
-		s.subscribers(source, itemType, once)
+		s.subscribers(source, itemType, func(h *Handler) {
+			if h.takesAnyItem() {
+				once(h)
+			}
+		})
 	}
 }
 
 // hasBatchType reports whether the message's type is that of the request as a whole, such as SendGrid's event-batch,
 // and not that of an item.
 func (m *Message) hasBatchType() bool { return !slices.Contains(m.ItemTypes, m.MessageType) }
-
-// maxAskedTypes limits the evaluations of one expression on one message, because each may parse the body.
-const maxAskedTypes = 100
-
-// asksForEachType reports whether the handler's expression must see each of the message's item types. Otherwise
-// message_type != "a" would leave out an event of type b that follows an a.
-func (h *Handler) asksForEachType(m *Message) bool {
-	if len(m.ItemTypes) == 0 || !strings.Contains(h.Expression, "message_type") {
-		return false
-	}
-	takesWhole := m.hasBatchType() && h.HasType(m.MessageType)
-	return !takesWhole
-}
-
-// askForEachType evaluates the handler's expression with each item type that the handler subscribes to, until it is
-// true or is stopped.
-func (h *Handler) askForEachType(e Expressions, source *Source, m *Message) (result Answer) {
-	typed := *m
-	asked := 0
-	for _, itemType := range m.ItemTypes {
-		if !h.HasType(itemType) {
-			continue
-		}
-		if asked == maxAskedTypes {
-			return Answer{Stopped: true, Failure: fmt.Sprintf("the request has more than %d types", maxAskedTypes)}
-		}
-		asked++
-
-		typed.MessageType = itemType
-		answer := e.Evaluate(&typed, source, []string{h.Expression})[0]
-		if answer.Yes || answer.Stopped {
-			return answer
-		}
-		result.Failure = cmp.Or(result.Failure, answer.Failure)
-	}
-	return result
-}
 
 // UnroutedAs returns the type under which an unrouted message of the source is counted. A type that a handler
 // subscribes to now comes first. The result is an ignored type only if the whole message is meant to have no handler.
@@ -112,7 +81,9 @@ func (s *Snapshot) UnroutedAs(source *Source, m *Message) string {
 	}
 
 	hasHandler := func(messageType string) (found bool) {
-		s.subscribers(source.Name, messageType, func(*Handler) { found = true })
+		s.subscribers(source.Name, messageType, func(h *Handler) {
+			found = found || messageType == m.MessageType || h.takesAnyItem()
+		})
 		return found
 	}
 	return reported[max(0, slices.IndexFunc(reported, hasHandler))]

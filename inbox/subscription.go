@@ -24,18 +24,16 @@ type Answer struct {
 func Ask(e Expressions, source *Source, m *Message, subscribed []*Handler) map[int64]Answer {
 	var asked []*Handler
 	var texts []string
-	answers := make(map[int64]Answer)
 	for _, h := range subscribed {
-		if h.asksForEachType(m) {
-			answers[h.ID] = h.askForEachType(e, source, m)
-		} else if h.Expression != "" {
+		if h.Expression != "" {
 			asked = append(asked, h)
 			texts = append(texts, h.Expression)
 		}
 	}
 	if len(asked) == 0 {
-		return answers
+		return nil
 	}
+	answers := make(map[int64]Answer, len(asked))
 	for i, answer := range e.Evaluate(m, source, texts) {
 		answers[asked[i].ID] = answer
 	}

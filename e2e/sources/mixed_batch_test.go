@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net/http"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/inboxd/inboxd/client"
@@ -87,7 +86,7 @@ func TestMixedBatchOnArrival(t *testing.T) {
 	wantWaiting(t, w, "users", "mixed", "plain", "refused")
 	wantWaiting(t, w, "groups", "mixed", "refused")
 	wantWaiting(t, w, "both", "mixed", "plain", "refused")
-	wantWaiting(t, w, "no-users", "mixed", "refused")
+	wantWaiting(t, w, "no-users")
 	wantWaiting(t, w, "apps")
 }
 
@@ -157,33 +156,28 @@ func TestMixedBatchIsNotSuperseded(t *testing.T) {
 	wantWaiting(t, w, "users", "mixed", "several", "newer")
 }
 
-func TestMixedBatchWithTypeInURL(t *testing.T) {
+// These settings read the first event, so they would act on the wrong one.
+func TestMixedBatchSparesHandlersThatReadTheFirstEvent(t *testing.T) {
 	t.Parallel()
-	_, i := startOkta(t, nil)
-	var paths sync.Map
-	app := rig.NewDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
-		paths.Store(strings.Split(r.URL.Path, "/")[1], r.URL.Path)
-	})
-	transforms := map[string]string{"plain": "", "transformed": `{"id": message_id}`}
-	for name, transform := range transforms {
-		rig.RegisterHandler(t, i, name, app.URL+"/"+name+"/{type}", map[string]any{
-			"type_in_url": true, "message_types": []string{"group.*"}, "transform": transform,
-		})
+	w, i := startOkta(t, nil)
+	handlers := map[string]map[string]any{
+		"transformed": {"transform": `{"delete": body.data.events[0].user}`},
+		"filtered":    {"expression": `body.data.events[0].user == "ada"`},
+		"routed":      {"type_in_url": true, "url": "http://127.0.0.1:1/{type}"},
+	}
+	for name, settings := range handlers {
+		maps.Copy(settings, map[string]any{"paused": true, "message_types": []string{"user.deleted"}})
+		rig.RegisterHandler(t, i, name, "http://127.0.0.1:1/", settings)
 	}
 
-	postOkta(t, i, "mixed", "user.created", "group.created")
+	postOkta(t, i, "later", "user.created", "user.deleted")
+	postOkta(t, i, "first", "user.deleted", "user.created")
 
-	for name := range transforms {
-		var path any
-		rig.Eventually(t, "the app gets the request", func() (found bool) {
-			path, found = paths.Load(name)
-			return found
+	for name := range handlers {
+		i.Expect(t, 0, "replay --missed --to-handler "+name)
+		rig.Eventually(t, "the job ends", func() bool {
+			return w.Count(t, `SELECT count(*) FROM job WHERE status = 'running'`) == 0
 		})
-		if want := "/" + name + "/group.created"; path != want {
-			t.Errorf("the path = %s, want %s", path, want)
-		}
+		wantWaiting(t, w, name, "first")
 	}
-	var deliveries struct{ Items []struct{ ID string } }
-	i.Call(t, http.MethodGet, "/deliveries?handler=plain", nil, &deliveries)
-	i.Expect(t, 0, "deliveries request "+deliveries.Items[0].ID, "/plain/group.created")
 }
