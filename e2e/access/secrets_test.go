@@ -298,10 +298,12 @@ func TestRekeyUnderTraffic(t *testing.T) {
 		return strings.TrimSpace(out.String())
 	}
 	keys := output("secrets", "key", "--id", "new") + "," + rig.SecretKeys
-	i := w.Start(t, func(c *gateway.Config) {
-		c.Settings.SecretKeys = rig.SecretKeys + "," + strings.SplitN(keys, ",", 2)[0]
-	})
-	rig.RegisterShop(t, i)
+	earlier := w.Start(t)
+	rig.RegisterShop(t, earlier)
+	if err := earlier.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	i := w.Start(t, withKeys(keys))
 	l := rig.StartLoad(2, func() string { return i.Public })
 	defer l.Stop()
 	rig.Eventually(t, "traffic", func() bool { return l.Count() > 10 })

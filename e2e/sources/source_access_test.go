@@ -92,7 +92,6 @@ func TestUnsignedCarrier(t *testing.T) {
 	var log rig.LockedBuffer
 	newKey := "new:" + strings.TrimPrefix(rig.SecretKeys, "test:")
 	i := w.Start(t, func(cfg *gateway.Config) {
-		cfg.Settings.SecretKeys += "," + newKey
 		cfg.Log = zerolog.New(&log).Level(zerolog.DebugLevel)
 		cfg.Settings.TrustedProxies = []string{"127.0.0.1", "::1"} // this test
 	})
@@ -199,17 +198,6 @@ func TestUnsignedCarrier(t *testing.T) {
 		fmt.Fprintln(&told, err)
 	}
 
-	// The new keys seal all of these secrets, and no output shows them.
-	var out bytes.Buffer
-	both := newKey + "," + rig.SecretKeys
-	if status := program.Run(t.Context(), []string{"secrets", "rekey", "--database-url", w.URL, "--secret-keys", both},
-		&out, &out, nil); status != 0 {
-		t.Fatalf("rekey ended with %d: %s", status, out.String())
-	}
-	if n := w.Count(t,
-		`SELECT count(*) FROM source, unnest(access_keys) AS key WHERE key LIKE 'sealed:v1:new:%'`); n != 2 {
-		t.Errorf("%d access keys are sealed under the new key, want 2", n)
-	}
 	for range 3 {
 		fmt.Fprintln(&told, <-handed)
 	}
@@ -224,6 +212,21 @@ func TestUnsignedCarrier(t *testing.T) {
 	}
 	defer metrics.Body.Close()
 	series, _ := io.ReadAll(metrics.Body)
+
+	// The new keys seal all of these secrets, and no output shows them.
+	if err := i.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	both := rig.TempFile(t, newKey+","+rig.SecretKeys)
+	rekey := []string{"secrets", "rekey", "--database-url", w.URL, "--secret-keys-file", both}
+	if status := program.Run(t.Context(), rekey, &out, &out, nil); status != 0 {
+		t.Fatalf("rekey ended with %d: %s", status, out.String())
+	}
+	if n := w.Count(t,
+		`SELECT count(*) FROM source, unnest(access_keys) AS key WHERE key LIKE 'sealed:v1:new:%'`); n != 2 {
+		t.Errorf("%d access keys are sealed under the new key, want 2", n)
+	}
 	rows := w.Dump(t)
 	if !strings.Contains(rows, "carrier") || !strings.Contains(told.String(), "path token (new)") ||
 		!strings.Contains(log.String(), stranger) {
