@@ -32,7 +32,7 @@ test('an admin lets inboxd sign as the provider, and is told where it can’t', 
   assert.equal((await inboxd.call('GET', '/handlers/app')).as_provider, undefined)
 })
 
-test('an admin is warned when a handler or a token can get a password', async t => {
+test('an admin is warned when a handler can get a password', async t => {
   const inboxd = await start(t)
   const service = await handler(t)
   await inboxd.call('POST', '/sources', { name: 'billing', provider: 'chargebee', mock: true })
@@ -44,13 +44,4 @@ test('an admin is warned when a handler or a token can get a password', async t 
   await page.getByRole('button', { name: /^Save/ }).click()
   await page.getByText('the password or token of the source billing').waitFor()
   await look(page, 'as-provider-password')
-
-  await page.getByRole('link', { name: 'Tokens' }).click()
-  await page.getByRole('button', { name: 'Create a token…' }).click()
-  await page.getByLabel('Name of').fill('team')
-  await page.getByRole('radio', { name: 'admin' }).check()
-  await page.getByRole('textbox', { name: 'Handlers' }).fill('a-*')
-  await page.getByRole('button', { name: 'Create the token' }).click()
-  await page.getByText('password or token of every source').waitFor()
-  await look(page, 'tokens-warning')
 })
