@@ -145,8 +145,9 @@ func TestWarnsOfFewReceives(t *testing.T) {
 
 // TestEachGroupKeepsItsOrder leaves out moto, which notes the blocked groups only at the start of a poll. It so divides
 // a group among concurrent polls, which SQS doesn't.
+//
+// It runs alone. Beside TestContract's interruptions, the server can be so slow that receipts expire.
 func TestEachGroupKeepsItsOrder(t *testing.T) {
-	t.Parallel()
 	s := sqstest.ElasticMQ(t)
 	const groups, total = 20, 300
 	name := s.NewQueue(t, "orders.fifo")
