@@ -79,15 +79,13 @@ func TestFlutterwaveRefundHasType(t *testing.T) {
 	}
 }
 
-func TestShopifyRecommendedVariant(t *testing.T) {
-	p, _ := embedded(t).Provider("shopify")
-	fallback, _ := p.Variant("")
+func TestShopifyDefaultVariant(t *testing.T) {
 	headers := map[string]string{"X-Shopify-Event-Id": "action", "X-Shopify-Webhook-Id": "delivery"}
 	const body = `{"inventory_item_id":1,"location_id":2}`
-	old := signedItem(t, "shopify", "", body, headers)
-	got := signedItem(t, "shopify", fallback.ReplacedBy, body, headers)
+	old := signedItem(t, "shopify", "webhooks-by-resource", body, headers)
+	got := signedItem(t, "shopify", "", body, headers)
 	if old.MessageID != "action~orders/paid" || got.MessageID != "delivery" ||
 		got.OrderingKey != old.OrderingKey || !got.EventTime.Equal(old.EventTime) {
-		t.Errorf("the default reads %+v, and the recommended variant %+v", old, got)
+		t.Errorf("the former default reads %+v, and the default %+v", old, got)
 	}
 }

@@ -85,10 +85,9 @@
 //	                  notifications, and the documents and libraries that were read). retries continues the sentence
 //	                  "The vendor retries". The page omits a pitfall that begins with "Detail: "
 //	variants          for each name, the keys in which this signature scheme differs from the sheet. A variant with
-//	                  replaces: NAME overrides that earlier variant. NAME still works, and is shown as replaced.
-//	                  To recommend a variant, let it replace the default, which never changes. A sheet that had no
-//	                  variants keeps its default under the name ""
-//	default           the variant of a source that names none. A source has exactly one variant; no other is tried
+//	                  replaces: NAME overrides that earlier variant. NAME still works, and is shown as replaced
+//	default           the variant of a new source that names none; no other variant should replace it. A source has
+//	                  exactly one variant; no other is tried
 //	unnamed           the variant of sources that were stored without one while the default was different. It keeps
 //	                  the ids and types that their handlers know
 //	settings          the dotted keys that a source may set. Every source may set biz_key, config, duplicate,

@@ -39,7 +39,7 @@ func TestStoredWithoutVariant(t *testing.T) {
 func TestDefaultVariant(t *testing.T) {
 	catalog := embedded(t)
 	for provider, want := range map[string]string{
-		"sentry": "resource-action", "shopify": "webhooks-by-resource", "polar": "", "nobody": "",
+		"sentry": "resource-action", "shopify": "deliveries-by-order", "polar": "by-order", "slack": "", "nobody": "",
 	} {
 		if got := catalog.DefaultVariant(provider); got != want {
 			t.Errorf("DefaultVariant(%s) = %q, want %q", provider, got, want)

@@ -55,7 +55,7 @@ variants:
       - "{json:data.object.merchant_order_id}"
       - "{json:data.object.payment_intent_id}"
       - "{json:data.object.id}"
-default: by-resource
+default: by-payment
 unnamed: original
 
 secrets:

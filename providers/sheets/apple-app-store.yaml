@@ -27,10 +27,12 @@ facts:
       - the 23 notification types and 4 kinds of payload of @apple/app-store-server-library 3.1.0
 
 variants:
-  "": {}
+  original: {}
   by-purchase:
-    replaces: ""
+    replaces: original
     parent_key: "{opened:data.signedTransactionInfo.originalTransactionId}"
+default: by-purchase
+unnamed: original
 
 secrets:
   root_certificates_der_base64: usually not needed; for tests, a root certificate to trust instead of Apple's

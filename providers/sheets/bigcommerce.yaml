@@ -150,7 +150,7 @@ variants:
       - "{json:data.order_id}"
       - "{json:data.transaction_id}"
       - "{json:data.cart_item_id}"
-default: signed
+default: by-order
 unnamed: standard-webhooks
 
 settings: [signature.in]

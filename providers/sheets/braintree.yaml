@@ -68,7 +68,7 @@ variants:
       - "{payload:notification.subject.local-payment.transaction.order-id}"
       - "{payload:notification.subject.local-payment-funded.transaction.order-id}"
       - "{payload:notification.subject.dispute.id}"
-default: by-resource
+default: by-payment
 unnamed: original
 
 secrets:

@@ -104,7 +104,7 @@ variants:
       - "{json:content.transaction.customer_id}"
       - "{json:content.order.subscription_id}"
       - "{json:content.order.id}"
-default: objects
+default: by-subscription
 unnamed: subscriptions
 
 secrets:

@@ -61,7 +61,7 @@ variants:
     parent_key:
       - text: "{json:data.payment_id}"
         when: [{value: "{json:type}", matches: 'dispute_.*'}]
-default: cko-by-resource
+default: cko-by-payment
 unnamed: cko
 
 message_id: ["{json:id}", "sha256:{sha256:body}"]

@@ -62,7 +62,8 @@ variants:
       - {text: "{json:result.claim_id}", when: [{value: "{json:result.object}", equals: ClaimMessage}]}
     lookup_keys:
       ["{json:result.tracking_code}", "{json:result.shipment_id}", "{json:result.reference}", "{json:result.id}"]
-default: v1
+default: by-shipment
+unnamed: v1
 
 signature:
   scheme: hmac

@@ -39,7 +39,7 @@ variants:
       - "{json:payload.payment_request_reference}"
       - "{json:payload.payment_transaction_id}"
       - "{json:payload.payment_dispute_id}"
-default: by-resource
+default: by-payment
 unnamed: original
 
 # The callbacks to a session's merchant_urls, such as push and authorization.

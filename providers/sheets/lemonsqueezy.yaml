@@ -36,7 +36,7 @@ variants:
     parent_key:
       - text: "customers/{json:data.attributes.customer_id}"
         when: [{value: "{json:data.type}", among: [orders, subscriptions, subscription-invoices, license-keys]}]
-default: subscriptions
+default: by-customer
 unnamed: objects
 
 secrets:

@@ -58,7 +58,7 @@ variants:
     parent_key:
       - text: "payment/{json:data.payment_id}"
         when: [{value: "{json:type}", among: [topic_chargebacks_wh, stop_delivery_op_wh]}]
-default: topics
+default: by-payment
 unnamed: actions
 
 # IPNs, and the notifications of QR codes.

@@ -96,7 +96,8 @@ variants:
     setup: {url_as: each payment's webhookUrl, keep_query: [key]}
     signature:
       scheme: none
-default: next_gen
+default: next_gen-by-payment
+unnamed: next_gen
 
 # Handlers put the id into the path of an API call. Mollie's OpenAPI file allows any text after the prefix, and some
 # orders have ids such as ord_1.abc123.

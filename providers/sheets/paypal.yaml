@@ -79,7 +79,7 @@ variants:
       - "{json:resource.supplementary_data.related_ids.order_id}"
       - "{json:resource.id}"
       - "{json:resource.dispute_id}"
-default: resources
+default: by-payment
 unnamed: ids
 
 # IPNs, which an app verifies by posting them back.

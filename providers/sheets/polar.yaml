@@ -29,9 +29,9 @@ facts:
       - polarsource/polar at c6c3645e63 (server/polar/webhook), and its pull requests 14102, 14117 and 14400
 
 variants:
-  "": {}
+  original: {}
   by-order:
-    replaces: ""
+    replaces: original
     parent_key:
       # A checkout is left out, because it may name its subscription only after the payment.
       - text: "{json:data.subscription_id}"
@@ -52,6 +52,8 @@ variants:
       - "{json:data.order_id}"
       - "{json:data.invoice_number}"
       - "{json:data.id}"
+default: by-order
+unnamed: original
 
 secrets:
   secret: {about: "the secret of the endpoint, including whsec_", begins: [whsec_, polar_whs_]}

@@ -158,7 +158,8 @@ variants:
       - "{payload:*.subscription.uuid}"
       - "{payload:*.invoice.invoice_number}"
       - "{payload:*.transaction.id}"
-default: json
+default: by-account
+unnamed: json
 
 # The header is the same in each retry. Without it, two equal changes of an account would have the same body.
 message_id:

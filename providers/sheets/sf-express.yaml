@@ -106,7 +106,8 @@ variants:
       payload: '{"WaybillRoute": []}'
       body: serviceCode=$type&requestID=$id&timestamp=$unix_ms&msgDigest=$signature&msgData=$payload
     lookup_keys: ["{payload:WaybillRoute[0].mailno}"]
-default: url-token
+default: by-waybill
+unnamed: url-token
 
 secrets:
   url_token: a long random token that you choose and append to the URL as ?token=…

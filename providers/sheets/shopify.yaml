@@ -2,9 +2,9 @@ name: shopify
 about: >-
   For a shop, create a JSON webhook with the source's URL for each event in the shop's admin, under Settings,
   Notifications, Webhooks. The secret is the signing secret shown below that list. For an app, subscribe its topics to
-  the source's URL, as their callbackUrl. The secret is the app's client secret. Variant deliveries-by-order is
-  recommended. Shopify's Events, whose headers begin with Shopify- instead of X-Shopify-, need variant events-by-object.
-  An app that gets both webhooks and Events needs two sources, each with its own --name.
+  the source's URL, as their callbackUrl. The secret is the app's client secret. Shopify's Events, whose headers
+  begin with Shopify- instead of X-Shopify-, need variant events-by-object. An app that gets both webhooks and Events
+  needs two sources, each with its own --name.
 facts:
   vendor: Shopify
   category: platform
@@ -277,7 +277,7 @@ variants:
       - >-
         An Event is ordered only if its query_variables name its object, so give each subscription a query. For the
         topics that are ordered, see: inboxd providers show shopify
-default: webhooks-by-resource
+default: deliveries-by-order
 unnamed: webhooks
 
 secrets:

@@ -56,7 +56,7 @@ variants:
       - "{json:data.object.invoice.subscription_id}"
       - "{json:data.object.dispute.disputed_payment.payment_id}"
       - "{json:data.id}"
-default: by-resource
+default: by-payment
 unnamed: original
 
 secrets:

@@ -123,7 +123,7 @@ variants:
       body: |-
         {"id": "evt_$id", "object": "v2.core.event", "type": "$type", "created": "$time", "livemode": false}
     lookup_keys: ["{json:related_object.id}"]
-default: objects
+default: by-payment
 unnamed: v1
 
 secrets:

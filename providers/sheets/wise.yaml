@@ -44,7 +44,7 @@ variants:
         when: [{value: "{json:event_type}", equals: "transaction-disputes#update"}]
       # The action is the transfer. The resource's id is only that of the notification.
       - {text: "{json:data.action.id}", when: [{value: "{json:event_type}", equals: "swift-in#credit"}]}
-default: by-resource
+default: by-transaction
 unnamed: original
 
 secrets:

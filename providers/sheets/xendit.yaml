@@ -102,7 +102,7 @@ variants:
       - "{json:data.customer_id}"
       - "{json:data.id}"
       - "{json:id}"
-default: token-by-resource
+default: token-by-payment
 unnamed: token
 
 settings: [signed]
