@@ -34,20 +34,11 @@ func (s *server) ListSafeguards(
 	if err != nil {
 		return nil, err
 	}
-	handlers, err := s.cfg.Store.Handlers(ctx) // the backlog of a handler out of reach can be overtaken too
-	if err != nil {
-		return nil, err
-	}
 	silent, err := s.cfg.Safeguards.SuggestSilentAfter(ctx, sources)
 	if err != nil {
 		return nil, err
 	}
-	parents, err := s.cfg.Safeguards.SuggestParents(ctx, s.cfg.Catalog, sources, handlers,
-		func(h *inbox.Handler) bool { return mayChange(ctx, h) })
-	if err != nil {
-		return nil, err
-	}
-	found = slices.Concat(found, silent, parents)
+	found = append(found, silent...)
 	if !scope(ctx).Everything() {
 		found = append(found, inbox.Finding{
 			Severity: inbox.SeverityNote, Kind: "not_examined", Problem: "The spool, alerts and heartbeat weren't checked.",

@@ -139,14 +139,6 @@ func (a advisor) SignatureLifetime(h *inbox.Handler, sourceID int64) time.Durati
 	return asprovider.UnrenewedLifetime(a.catalog, source)
 }
 
-// RequiredAnswer returns the source's rule for the body of a 200 in words, or "".
-func (a advisor) RequiredAnswer(source *inbox.Source) string {
-	if scheme, _ := a.catalog.ResignScheme(source); scheme.Answer != nil {
-		return scheme.Answer.String()
-	}
-	return ""
-}
-
 // RefusalAdvice is connect.RefusalAdvice.
 func (a advisor) RefusalAdvice(source *inbox.Source, reason string) (advice string, commands []string) {
 	return connect.RefusalAdvice(a.catalog, source, reason)

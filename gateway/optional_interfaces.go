@@ -26,7 +26,6 @@ var (
 	_ relay.Checker               = guardedOutbox{}
 	_ outboxreader.Admitter       = guardedOutbox{}
 
-	_ optional.AnswerAdvisor     = advisor{}
 	_ optional.AuditSummarizer   = (*postgres.DB)(nil)
 	_ optional.DryRunAuditor     = (*postgres.DB)(nil)
 	_ optional.DuplicateAdvisor  = advisor{}

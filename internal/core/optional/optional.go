@@ -62,12 +62,6 @@ type ExpressionAdvisor interface {
 	Warnings(ctx context.Context, m *inbox.Message, source *inbox.Source, text string) []string
 }
 
-// AnswerAdvisor extends doctor.SecretAdvisor.
-type AnswerAdvisor interface {
-	// RequiredAnswer says what the source's provider expects in the body of a 200, or returns "" if it ignores the body.
-	RequiredAnswer(*inbox.Source) string
-}
-
 // RefusalAdvisor extends doctor.SecretAdvisor and leader.Store.
 type RefusalAdvisor interface {
 	// RefusalAdvice is inbox.Advice, fitted to the source's sheet. Any commands replace the usual remedy for the reason.

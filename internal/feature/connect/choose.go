@@ -6,14 +6,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
-	"github.com/inboxd/inboxd/internal/lib/shell"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -35,11 +32,6 @@ type Choice struct {
 	shown      string // stands for a Value that is too long to show
 	warning    string // what the user must know of the choice without reading its reason
 	listedLast bool   // it is newer than the others, which keep their places in the list that programs read
-
-	// These fields describe a stored source or handler without the setting. cost is "" if that is no finding.
-	cost, flags    string
-	advisedVariant string // the one that flags names, if any
-	handlerLacks   func(*inbox.Handler) bool
 }
 
 // Shown formats the value for people.
@@ -110,9 +102,8 @@ func Choose(catalog *providers.Catalog, source inbox.Source) (Plan, error) {
 		scheme:  scheme,
 		setup:   setup,
 		hasKey:  hasKey,
-		Source: slices.Concat(variant(p, v, source.LookupKeys), pathToken(&source, scheme), keys(p, &source, v),
-			gapCheck(p, &source)),
-		Handler: slices.Concat(asProvider(&source, scheme), ordering(hasKey, spans, setup.OrderNeeds), recovery(),
+		Source:  slices.Concat(variant(p, v), pathToken(scheme), keys(&source, v), gapCheck(p, &source)),
+		Handler: slices.Concat(asProvider(scheme), ordering(hasKey, spans, setup.OrderNeeds), recovery(),
 			checkAnswer(scheme)),
 	}, nil
 }
@@ -125,7 +116,7 @@ func newest(p *providers.Provider, name string) string {
 	return name
 }
 
-func variant(p *providers.Provider, v providers.Variant, lookupKeys []string) []Choice {
+func variant(p *providers.Provider, v providers.Variant) []Choice {
 	c := Choice{Setting: "variant", Value: v.Name, Reason: "You chose it."}
 	switch best := newest(p, v.Name); {
 	case len(p.Variants) == 1:
@@ -137,20 +128,11 @@ func variant(p *providers.Provider, v providers.Variant, lookupKeys []string) []
 	case best == newest(p, p.Default):
 		c.Reason = "The sheet recommends it."
 	}
-	if corrected := newestWithoutParents(p, v); corrected.Name != v.Name {
-		c.flags = "--variant " + corrected.Name
-		c.advisedVariant = corrected.Name
-		if len(lookupKeys) > 0 && len(outdatedKeys(v, corrected)) > 0 {
-			c.flags = variantFlags(lookupKeys, v, corrected)
-		}
-		c.cost = "The variant " + v.Name + " may give events a wrong id, type or key. A change can alter ids and " +
-			"types, so read `inboxd providers show " + p.Name + "` first."
-	}
 	return []Choice{c}
 }
 
-func pathToken(source *inbox.Source, scheme resign.Scheme) []Choice {
-	c := Choice{Setting: PathToken, Value: true, flags: "--new-path-token"}
+func pathToken(scheme resign.Scheme) []Choice {
+	c := Choice{Setting: PathToken, Value: true}
 	switch {
 	case scheme.Kind == resign.Nothing:
 		c.Reason = "The provider sends no signature, password or token, so the URL must be secret."
@@ -159,43 +141,25 @@ func pathToken(source *inbox.Source, scheme resign.Scheme) []Choice {
 	default:
 		return nil
 	}
-	if len(source.AccessKeys) == 0 {
-		c.cost = c.Reason + " The old URL then gets 404, so enter the new one at the provider immediately."
-	}
 	return []Choice{c}
 }
 
-func keys(p *providers.Provider, source *inbox.Source, v providers.Variant) (choices []Choice) {
+func keys(source *inbox.Source, v providers.Variant) (choices []Choice) {
 	if len(source.LookupKeys) == 0 && len(v.LookupKeys) > 0 {
-		advised := v.LookupKeys
-		if corrected := newestWithoutParents(p, v); len(outdatedKeys(v, corrected)) > 0 {
-			advised = withNewKeys(advised, v, corrected) // the same review advises that variant
-		}
 		choices = append(choices, Choice{
-			Setting: "lookup_keys", Value: v.LookupKeys, flags: lookupFlags(advised),
+			Setting: "lookup_keys", Value: v.LookupKeys,
 			Reason: "inboxd lookup finds events by the values that the sheet suggests.",
-			cost:   "After an outage, inboxd lookup may not find the events of an order or a customer.",
 		})
 	}
 	if source.TenantKey == "" && v.TenantKey != "" {
 		choices = append(choices, Choice{
-			Setting: "tenant_key", Value: v.TenantKey, flags: shell.Flag("--tenant-key", v.TenantKey),
+			Setting: "tenant_key", Value: v.TenantKey,
 			Reason: "Accounts that share the source are told apart.",
-			cost:   "If several accounts share the source, their backlogs can't be told apart, and equal ids share a key.",
 		})
 	}
 	return choices
 }
 
-func lookupFlags(keys []string) string {
-	flags := make([]string, len(keys))
-	for i, key := range keys {
-		flags[i] = shell.Flag("--lookup-key", key)
-	}
-	return strings.Join(flags, " ")
-}
-
-// gapCheck is never a finding, because the operator may have no API key.
 func gapCheck(p *providers.Provider, source *inbox.Source) []Choice {
 	switch {
 	case p.Events == nil:
@@ -206,34 +170,9 @@ func gapCheck(p *providers.Provider, source *inbox.Source) []Choice {
 	return []Choice{{Setting: "on_gap", Value: source.OnGap, Reason: "The gap check finds events that never arrived."}}
 }
 
-func asProvider(source *inbox.Source, scheme resign.Scheme) []Choice {
-	c := Choice{Setting: "as_provider", Value: true, Reason: scheme.String(), flags: "--as-provider"}
-	switch scheme.Kind {
-	case resign.PlainSecret:
-		c.cost = "An app that checks the password or token of " + source.Provider + " refuses events without it."
-	case resign.SharedSecret:
-		c.cost = "An app that verifies the signature of " + source.Provider + " may refuse some events, such as fetched " +
-			"ones. An app that verifies inboxd's signature doesn't need this."
-	}
-	const forInboxd = " If the app was written for inboxd, accept this finding instead, because the setting changes "
-	switch {
-	case c.cost == "":
-	case scheme.Splits:
-		c.cost += forInboxd + "the body from one item to the provider's whole form. It could then miss every event " +
-			"without an error."
-	case source.KeepPath:
-		c.cost += forInboxd + "the path of its requests."
-	}
-	c.handlerLacks = func(h *inbox.Handler) bool {
-		if scheme.Kind == resign.PlainSecret && (!h.Credentials.Empty() || !slices.Contains(h.Sources, source.Name)) {
-			return false // the setting wouldn't give it the secret
-		}
-		return !h.AsProvider && isHTTP(h) && h.Transform == ""
-	}
-	return []Choice{c}
+func asProvider(scheme resign.Scheme) []Choice {
+	return []Choice{{Setting: "as_provider", Value: true, Reason: scheme.String()}}
 }
-
-func isHTTP(h *inbox.Handler) bool { return handlerkind.Of(h) == handlerkind.HTTP }
 
 func ordering(hasKey bool, spans, needs string) []Choice {
 	reason := "An object's events keep their order of arrival, unless one keeps failing."
@@ -246,45 +185,31 @@ func ordering(hasKey bool, spans, needs string) []Choice {
 		reason = unorderedWithout(needs)
 	}
 	return []Choice{{
-		Setting: "ordering", Value: inbox.OrderingKey, flags: "--ordering key --when-parked skip --pass-rejected",
-		Reason:       reason,
-		cost:         "After an outage, retries arrive in any order, so an old event can overwrite a newer state.",
-		handlerLacks: func(h *inbox.Handler) bool { return h.Ordering != inbox.OrderingKey },
+		Setting: "ordering", Value: inbox.OrderingKey,
+		Reason: reason,
 	}, {
-		Setting: "when_parked", Value: inbox.WhenParkedSkip, flags: "--when-parked skip",
+		Setting: "when_parked", Value: inbox.WhenParkedSkip,
 		Reason: "A parked event doesn't hold up later ones.",
-		cost:   "A parked event holds up the later events of its key until an operator acts.",
-		handlerLacks: func(h *inbox.Handler) bool {
-			return h.Ordering == inbox.OrderingKey && h.WhenParked != inbox.WhenParkedSkip
-		},
 	}}
 }
 
 // recovery returns the choices that don't depend on the sheet.
 func recovery() []Choice {
 	return []Choice{{
-		Setting: "breaker_failures", Value: breakerFailures, flags: fmt.Sprint("--breaker-failures ", breakerFailures),
-		Reason:       "While the app is unreachable, events keep their retries.",
-		cost:         "An outage uses up retries, and afterwards each event still waits for its own backoff.",
-		handlerLacks: func(h *inbox.Handler) bool { return h.Breaker.Failures == 0 && !h.Pull },
+		Setting: "breaker_failures", Value: breakerFailures,
+		Reason: "While the app is unreachable, events keep their retries.",
 	}, {
-		Setting: "pass_rejected", Value: true, flags: "--pass-rejected",
+		Setting: "pass_rejected", Value: true,
 		Reason: "A failing event doesn't block others. It is sent up to 25 times in 10 minutes, then less often.",
-		cost: "A quiet app's events wait for their backoff after an outage. With ordering, an event that the app " +
-			"rejects blocks its key through all retries.",
-		handlerLacks: func(h *inbox.Handler) bool { return !h.PassRejected && isHTTP(h) },
 	}, {
-		Setting: "keep_answers", Value: true, flags: "--keep-answers",
-		Reason:       "The start of each answer is kept, in case the app reports an error with 200.",
-		cost:         "If the app answers 200 with an error during an outage, nothing shows which events to replay.",
-		handlerLacks: func(h *inbox.Handler) bool { return !h.KeepAnswers && isHTTP(h) },
+		Setting: "keep_answers", Value: true,
+		Reason: "The start of each answer is kept, in case the app reports an error with 200.",
 	}, {
 		Setting: "pass_after", Value: passAfter.String(), listedLast: true,
 		Reason: "Later events soon pass one that the app rejects, because it may need them first.",
 	}}
 }
 
-// checkAnswer has no cost, because doctor reports a handler without the setting even without --production.
 func checkAnswer(scheme resign.Scheme) []Choice {
 	if scheme.Answer == nil {
 		return nil

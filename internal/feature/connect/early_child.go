@@ -14,21 +14,8 @@ func keepsOrder(h *inbox.Handler, s *inbox.Source) bool {
 	return h.Ordering == inbox.OrderingKey && h.SubscribesTo(s.Name)
 }
 
-func passesSlowly(h *inbox.Handler) bool { return h.PassRejected && h.PassAfter > passAfter }
-
 func passSooner(h *inbox.Handler) string {
 	return fmt.Sprintf("inboxd handlers change %s --pass-after %s", h.Name, passAfter)
-}
-
-func passAfterNote(h *inbox.Handler, s *inbox.Source) inbox.Finding {
-	return inbox.Finding{
-		Severity: inbox.SeverityNote, Kind: "no_pass_after", Handler: h.Name,
-		Problem: fmt.Sprintf("At the handler %s, a rejected event holds up related ones for %s.", h.Name, h.PassAfter),
-		Effect: "The source " + s.Name + " orders events together with those of their parent. If the app rejects an " +
-			"invoice until it has the checkout, for example, the checkout waits that long. With a shorter time, an app " +
-			"that often fails at random gets more events out of order.",
-		Commands: []string{passSooner(h)},
-	}
 }
 
 // StrictOrderWarnings has a warning if a change gives a handler strict order at a source with parent keys. before is

@@ -2,7 +2,6 @@ package connect
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -37,21 +36,18 @@ func missing(kind, problem, cost string, commands ...string) Missing {
 // HasType reports whether a source has recently got a message whose type matches a glob.
 type HasType func(source int64, glob string) bool
 
-// Review compares the enabled sources and their handlers with what Choose gives them. It reports only handlers that
-// the caller may change, but handlers must also have the others.
+// Review returns the risks of enabled sources and their handlers that no default can remove. It reports only handlers
+// that the caller may change.
 func Review(
 	catalog *providers.Catalog, sources []*inbox.Source, handlers []*inbox.Handler,
 	mayChange func(*inbox.Handler) bool, has HasType,
 ) (found []Missing) {
-	reported := map[string]bool{} // a handler may lack a setting for several sources
+	reported := map[string]bool{} // a handler may have several sources
 	for _, s := range sources {
 		plan, err := Choose(catalog, *s)
 		if err != nil || !s.Enabled {
 			continue // it gets no webhooks; if its sheet is the cause, the ordinary findings say so
 		}
-		plan.Source = slices.DeleteFunc(plan.Source, func(c Choice) bool {
-			return c.advisedVariant != "" && changesBody(catalog, s, c.advisedVariant, handlers)
-		})
 		for _, m := range reviewSource(s, plan, has) {
 			m.Source = s.Name
 			m.Subject.Source = s.ID
@@ -75,11 +71,6 @@ func Review(
 }
 
 func reviewHandler(h *inbox.Handler, plan Plan) (found []Missing) {
-	for _, c := range plan.Handler {
-		if c.cost != "" && c.handlerLacks(h) {
-			found = append(found, c.missingAt(inbox.KindHandler, h.Name))
-		}
-	}
 	if h.AsProvider && plan.scheme.CheckFails() {
 		found = append(found, missing("app_check_fails",
 			"The app of the handler "+h.Name+" may refuse events if it checks the provider's signature.",
@@ -103,15 +94,5 @@ func reviewSource(s *inbox.Source, plan Plan, has HasType) (found []Missing) {
 			"Without the provider's own secret, real events are refused. An app refuses what is signed with a mock's.",
 			"inboxd sources change "+s.Name+" --secret-file -"))
 	}
-	for _, c := range plan.Source {
-		if c.cost != "" {
-			found = append(found, c.missingAt(inbox.KindSource, s.Name))
-		}
-	}
 	return found
-}
-
-func (c Choice) missingAt(kind, name string) Missing {
-	return missing("no_"+c.Setting, fmt.Sprintf("The %s %s lacks the recommended setting of %s.", kind, name, c.Setting),
-		c.cost, fmt.Sprintf("inboxd %ss change %s %s", kind, name, c.flags))
 }
