@@ -163,6 +163,12 @@
 //	object            rules for the object whose state a message carries: types (globs) and from (templates for its id,
 //	                  or the word ordering_key). The first rule with the message's type applies. The value of
 //	                  tenant_key is part of the object. In a sheet of your own, the default is the ordering key
+//	states            the events that an app can get twice without harm; {} in a variant removes them:
+//	                    types        the types that carry only a state. Each needs an object and an event time
+//	                    first, last  the types that create and end the object, which decide at equal event times
+//	                    belongs_to   templates for the id of such an object in any event about it, such as an invoice
+//	                    customer     templates for the customer, whose value must also be that of a lookup key
+//	                    status       templates; an object's events with the same time and status are one change
 //	per_tenant        the places with ids that the vendor counts for each tenant. Ordering and business keys that read
 //	                  one are compared only within a tenant. Lanes are separate unless the source replaces tenant_key
 //	partly_per_tenant the same for places where most ids are unique. It applies only with the suggested tenant key,

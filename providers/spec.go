@@ -43,6 +43,7 @@ type spec struct {
 	lookupKeys []string // suggestions for the source's setting of that name
 
 	objects         []objectRule // the first rule that matches a message's type applies
+	states          statesSpec   // the types that carry only a state
 	perTenant       []string     // the places with ids that the provider counts for each tenant
 	partlyPerTenant []string     // the same for places where most ids are unique across tenants
 	keyChosen       bool         // the source's settings have the ordering key
@@ -108,6 +109,7 @@ func (s *spec) members(r *reader) map[string]func(node) {
 	members["sent_at"] = r.place(&s.sentAt, []placeKind{inHeader, inQuery, inForm, inJSON})
 	members["other_signatures"] = func(n node) { s.readOtherSignatures(r, n) }
 	members["object"] = r.objectRules(&s.objects)
+	members["states"] = r.readStates(&s.states)
 	members["per_tenant"] = r.placeNames(&s.perTenant, fieldPlaces)
 	members["partly_per_tenant"] = r.placeNames(&s.partlyPerTenant, fieldPlaces)
 	members["warnings"] = r.texts(&s.warnings)

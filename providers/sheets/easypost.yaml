@@ -92,6 +92,7 @@ duplicate: {without: ["json:pending_urls", "json:completed_urls", "json:status",
 message_type: "{json:description}"
 ordering_key: "{json:result.id}"
 object: {types: ["tracker.*", "batch.*", "scan_form.*", "insurance.*", "refund.*", "report.*"], from: ordering_key}
+states: {types: [tracker.updated], first: [tracker.created]}
 biz_key: {from: "{json:result.id}/{json:result.status}/{json:result.updated_at}"}
 lookup_keys: ["{json:result.tracking_code}", "{json:result.shipment_id}", "{json:result.reference}"]
 event_time: {from: "{json:created_at}", unit: date}

@@ -56,6 +56,18 @@ message_type: "{json:meta.event_name}"
 object:
   - types: [order_created, "subscription_*", "license_key_*", customer_updated]
     from: "{json:data.type}/{json:data.id}"
+states:
+  types: [subscription_updated, subscription_cancelled, subscription_expired]
+  first: [subscription_created]
+  last: [subscription_cancelled, subscription_expired]
+  belongs_to:
+    - {text: "{json:data.id}", when: [{value: "{json:data.type}", equals: subscriptions}]}
+    - "{json:data.attributes.subscription_id}"
+  customer:
+    - {text: "{json:data.id}", when: [{value: "{json:data.type}", equals: customers}]}
+    - "{json:data.attributes.customer_id}"
+  # subscription_updated accompanies each other event of a subscription.
+  status: "{json:data.attributes.status}"
 biz_key: {from: "{json:data.id}"}
 lookup_keys:
   - "{json:data.attributes.order_number}"

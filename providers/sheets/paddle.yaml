@@ -98,6 +98,18 @@ object:
   - types: ["address.*", "adjustment.*", "business.*", "customer.*", "discount.*", "payout.*", "price.*", "product.*",
       "report.*", "subscription.*", "transaction.*"]
     from: "{json:data.id}"
+states:
+  types: [subscription.updated, subscription.canceled]
+  first: [subscription.created]
+  last: [subscription.canceled]
+  belongs_to:
+    - {text: "{json:data.id}", when: [{value: "{json:event_type}", matches: 'subscription\..+'}]}
+    - "{json:data.subscription_id}"
+  customer:
+    - {text: "{json:data.id}", when: [{value: "{json:event_type}", matches: 'customer\..+'}]}
+    - "{json:data.customer_id}"
+  # A cancellation has both subscription.canceled and subscription.updated.
+  status: "{json:data.status}"
 biz_key: {types: [transaction.completed], from: "{json:data.id}"}
 lookup_keys:
   - "{json:data.customer_id}"

@@ -109,6 +109,7 @@ variants:
       - "{json:data.object.id}"
   # Stripe's libraries read snapshot events and thin events with different functions, and each refuses the other kind.
   thin:
+    states: {}
     ordering_key:
       - text: "{json:related_object.url}"
         when: [{value: "{json:related_object.type}", equals: capability}]
@@ -168,6 +169,17 @@ object:
   - {types: ["v[12].*"], from: []}
   # A snapshot event contains its own object.
   - {types: ["*"], from: ordering_key}
+states:
+  types: [customer.subscription.updated, customer.subscription.deleted]
+  first: [customer.subscription.created]
+  last: [customer.subscription.deleted]
+  belongs_to:
+    - {text: "{json:data.object.id}", when: [{value: "{json:data.object.object}", equals: subscription}]}
+    - "{json:data.object.subscription}"
+    - "{json:data.object.parent.subscription_details.subscription}"
+  customer:
+    - {text: "{json:data.object.id}", when: [{value: "{json:data.object.object}", equals: customer}]}
+    - "{json:data.object.customer}"
 biz_key: {types: [payment_intent.succeeded, checkout.session.completed], from: "{json:data.object.id}"}
 lookup_keys:
   - "{json:data.object.metadata.order_id}"
