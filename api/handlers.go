@@ -26,6 +26,7 @@ func newHandler(name string) *inbox.Handler {
 		Backoff: inbox.Backoff{Base: 5 * time.Second, Cap: time.Hour, Factor: 2, Jitter: 0.1},
 		Breaker: inbox.Breaker{Pause: 30 * time.Second},
 		Late:    inbox.LateIgnore, Ordering: inbox.OrderingNone, WhenParked: inbox.WhenParkedBlock, PassAfter: retries.Grace,
+		BodyForm: inbox.BodyFormItem,
 	}
 }
 

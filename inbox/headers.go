@@ -148,6 +148,22 @@ func (h Headers) Shown(signature string) Headers {
 	return shown
 }
 
+// Without returns the notes, and the headers for which drop is false.
+func (h Headers) Without(drop func(name string) bool) Headers {
+	kept := slices.Clone(h[:h.notesEnd()])
+	for name, value := range h.All() {
+		if !drop(name) {
+			kept = kept.Append(name, value)
+		}
+	}
+	return kept
+}
+
+// WithoutEnvelope returns the headers as if an earlier release had stored the item; see Envelope.
+func (h Headers) WithoutEnvelope() Headers {
+	return bytes.Replace(h, Headers(nil).Append(noteEnvelope, h.Envelope()), nil, 1)
+}
+
 // shownNotes returns a copy of the notes without noteOriginal, which is always last and contains unmasked header
 // values.
 func (h Headers) shownNotes() Headers {

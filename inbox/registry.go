@@ -26,6 +26,9 @@ type Source struct {
 	// created, and false for the sources of earlier releases.
 	QueryInID bool
 
+	// SafeDefaults means that the source was created with the defaults of 0.5.0 or later. It never changes.
+	SafeDefaults bool
+
 	// KeepPath accepts a further path after the name and the path token, and stores it; see Headers.Path.
 	KeepPath bool
 
@@ -202,6 +205,8 @@ type Handler struct {
 	// the message's own body.
 	Transform string
 
+	BodyForm BodyForm // how an item of a batch is sent, without Transform and AsProvider; "" means BodyFormItem
+
 	// AsProvider makes each attempt the request that the message's provider would send at that moment. SignedURL is the
 	// URL that the handler expects in the provider's signature, without a query. "" means URL.
 	AsProvider bool
@@ -218,8 +223,19 @@ type Handler struct {
 	// the default of the URL's parameter header_names, and only a migration sets it.
 	BothHeaderNames bool
 
+	SafeDefaults bool // see Source.SafeDefaults
+
 	OpenBreaker *OpenBreaker // set if the breaker was open on any instance when read; outdated in a snapshot
 }
+
+// BodyForm says how a handler gets a message that arrived as one item of a provider's batch.
+type BodyForm string
+
+// The forms of a body.
+const (
+	BodyFormProvider BodyForm = "provider" // a batch with only that item, in the provider's form
+	BodyFormItem     BodyForm = "item"     // the item alone
+)
 
 // Late says how a handler treats a late message. A message is late if the handler has already accepted a message with
 // the same source and ordering key and a later event time. A message without an event time or an ordering key is never

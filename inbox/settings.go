@@ -52,6 +52,7 @@ func HandlerSettings(h *Handler) []Setting {
 		{"expression", &h.Expression},
 		{"ignore_expression_failures", &h.IgnoreExpressionFailures},
 		{"transform", &h.Transform},
+		{"body_form", &h.BodyForm},
 		{"format", &h.Format},
 		{"incidents", &h.Incidents},
 		{"as_provider", &h.AsProvider},

@@ -29,7 +29,7 @@ func (db *DB) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 var handlerColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, credentials, sealed_url,
        CASE WHEN paused THEN pause_reason ELSE '' END, open.since, open.reason,
        (SELECT polled_at FROM handler_poll WHERE handler_id = handler.id), both_header_names, secret_grants,
-       ` + handlerSettings.Names + `
+       safe_defaults, ` + handlerSettings.Names + `
 FROM handler CROSS JOIN LATERAL (
     SELECT min(opened_at) AS since, min(reason) AS reason FROM breaker
     WHERE handler_id = handler.id AND seen_at > now() - ` + pg.BreakerSeen + `
@@ -48,8 +48,10 @@ func (db *DB) Handler(ctx context.Context, name string) (*inbox.Handler, error) 
 }
 
 var insertHandler = `
-INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, secret_grants, ` + handlerSettings.Names + `)
-VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, @secret_grants, ` + handlerSettings.Values + `)
+INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, secret_grants, safe_defaults,
+    ` + handlerSettings.Names + `)
+VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, @secret_grants, @safe_defaults,
+    ` + handlerSettings.Values + `)
 RETURNING id, created_at, updated_at`
 
 // CreateHandler stores a new handler and sets its id and timestamps. It returns ErrNameTaken if the name is in use.
@@ -77,6 +79,7 @@ func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handle
 		}
 		args := handlerArgs(h, secrets)
 		args["name"] = h.Name
+		args["safe_defaults"] = h.SafeDefaults
 		args["credentials"] = credentials
 		args["sealed_url"] = url.sealed
 		h.SecretInfo, args["secret_info"] = storeInfo(h.Secrets, nil, secrets, now)

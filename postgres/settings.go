@@ -47,6 +47,7 @@ func storedSource(s *inbox.Source) []inbox.Setting {
 func storedHandler(h *inbox.Handler) []inbox.Setting {
 	stored := *h
 	stored.Backoff.Factor = cmp.Or(h.Backoff.Factor, 2)
+	stored.BodyForm = cmp.Or(h.BodyForm, inbox.BodyFormItem)
 	stored.Late = cmp.Or(h.Late, inbox.LateIgnore)
 	stored.Ordering = cmp.Or(h.Ordering, inbox.OrderingNone)
 	stored.WhenParked = cmp.Or(h.WhenParked, inbox.WhenParkedBlock)

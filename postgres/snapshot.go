@@ -210,6 +210,7 @@ func (db *DB) scanSource(row pgx.CollectableRow) (*inbox.Source, error) {
 	to := []any{
 		&s.ID, &s.Name, &s.CreatedAt, &s.UpdatedAt, &stored.now, &stored.texts, &stored.info, &keys, &access, &s.Networks,
 		&credentials, &sealedURL, &apiKey, &s.APIKeyFor, pg.Nullable(&s.ComparableFrom), &s.ComparableWhy, &s.QueryInID,
+		&s.SafeDefaults,
 	}
 	err := row.Scan(append(to, pg.Fields(inbox.SourceSettings(&s))...)...)
 	s.Secrets, s.SecretInfo = db.openSecrets(sourceSecret, s.Name, stored, s.UpdatedAt)
@@ -233,7 +234,7 @@ func (db *DB) scanHandler(row pgx.CollectableRow) (*inbox.Handler, error) {
 	)
 	to := []any{
 		&h.ID, &h.Name, &h.CreatedAt, &h.UpdatedAt, &stored.now, &stored.texts, &stored.info, &credentials,
-		&sealedURL, &h.PauseReason, &openedAt, &openFor, &polledAt, &h.BothHeaderNames, &h.SecretGrants,
+		&sealedURL, &h.PauseReason, &openedAt, &openFor, &polledAt, &h.BothHeaderNames, &h.SecretGrants, &h.SafeDefaults,
 	}
 	err := row.Scan(append(to, pg.Fields(inbox.HandlerSettings(&h))...)...)
 	if !h.PassRejected { // an earlier release may have turned that off

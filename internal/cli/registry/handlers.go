@@ -137,6 +137,7 @@ type handlerFlags struct {
 	CredentialsFile   string   `placeholder:"F" help:"JSON file with the credentials that inboxd presents to the handler (headers, bearer, basic, oauth2, tls); - reads standard input. They replace all earlier ones. The content {} removes them."`
 
 	Transform          *string `allowempty:"" placeholder:"CEL" help:"CEL expression that builds the JSON body to send, such as '{\"id\": body.id}'. An empty value removes it. Test it with inboxd handlers try --transform."`
+	BodyForm           *string `placeholder:"FORM" enum:"provider,item" help:"How to send an event that arrived in a batch: provider sends a batch of one, in the provider's form; item sends the event alone."`
 	AsProvider         *bool   `help:"Send each attempt as the provider would send it now: with its query, and signed again with the source's secret. Use it for an app that checks the provider's signature, password or token itself."`
 	SignedURL          *string `allowempty:"" placeholder:"URL" help:"With --as-provider, the URL that the app expects in the signature of a provider that signs its URL, such as Twilio or Square. The default is the handler's URL. An empty value removes it."`
 	TypeInURL          *bool   `help:"Replace {type} in the path of the handler's URL by each message's type, for an app with a route for each topic."`
