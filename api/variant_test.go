@@ -12,7 +12,7 @@ import (
 )
 
 // TestVariantOfSourceWithoutOne creates and changes sources that specify no variant. Sentry's default variant has
-// changed since sources were stored without a variant; Mollie's has not.
+// changed since sources were stored without a variant; Linear's has not.
 func TestVariantOfSourceWithoutOne(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
@@ -33,14 +33,14 @@ func TestVariantOfSourceWithoutOne(t *testing.T) {
 			"a new source that asks for the old way", "POST", "",
 			`{"name": "asked", "provider": "sentry", "variant": "resource", "secrets": ["s"]}`, "resource",
 		},
-		{"the default that it was", "POST", "", `{"name": "mollie", "provider": "mollie", "secrets": ["s"]}`, ""},
+		{"the default that it was", "POST", "", `{"name": "linear", "provider": "linear", "secrets": ["s"]}`, ""},
 		{"an old source, something else changed", "PATCH", "/old", `{"body_limit": 5000}`, ""},
 		{"an old source, sent again", "PATCH", "/old", `{"provider": "sentry", "variant": "", "secrets": ["s"]}`, ""},
 		{"an old source, moved over", "PATCH", "/old", `{"variant": "resource-action"}`, "resource-action"},
-		{"a variant by name", "PATCH", "/mollie", `{"variant": "next_gen"}`, "next_gen"},
-		{"reset to the default", "PATCH", "/mollie", `{"variant": ""}`, ""},
-		{"another provider", "PATCH", "/mollie", `{"provider": "sentry"}`, "resource-action"},
-		{"and back", "PATCH", "/mollie", `{"provider": "mollie"}`, ""},
+		{"a variant by name", "PATCH", "/linear", `{"variant": "type"}`, "type"},
+		{"reset to the default", "PATCH", "/linear", `{"variant": ""}`, ""},
+		{"another provider", "PATCH", "/linear", `{"provider": "sentry"}`, "resource-action"},
+		{"and back", "PATCH", "/linear", `{"provider": "linear"}`, ""},
 	} {
 		status := map[string]int{"POST": 201, "PATCH": 200}[test.method]
 		got := into[api.Source](t, g.must(t, status, test.method, "/api/v1/sources"+test.path, test.body))
