@@ -1,0 +1,191 @@
+package defaults
+
+import (
+	"slices"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// breakerFailures is the default concurrency, so one failed attempt in each slot opens the breaker.
+const breakerFailures = 10
+
+// passAfter is the default of the first backoff, so a message is passed only if its first retry fails too.
+const passAfter = 5 * time.Second
+
+// The names of the settings that Handler chooses.
+const (
+	settingBodyForm        = "body_form"
+	settingKeepAnswers     = "keep_answers"
+	settingCheckAnswer     = "check_answer"
+	settingOrdering        = "ordering"
+	settingWhenParked      = "when_parked"
+	settingPassRejected    = "pass_rejected"
+	settingPassAfter       = "pass_after"
+	settingBreakerFailures = "breaker_failures"
+)
+
+// HandlerSettings are the settings that Handler chooses. They have no fixed default, so an export always has them.
+var HandlerSettings = []string{
+	settingBodyForm, settingKeepAnswers, settingCheckAnswer, settingOrdering, settingWhenParked, settingPassRejected,
+	settingPassAfter, settingBreakerFailures,
+}
+
+// Named has the settings that a request or a file names, by their names in the API.
+type Named map[string]bool
+
+// fill sets the field of a setting, unless the user has named it.
+func fill[T any](named Named, setting string, field *T, value T) {
+	if !named[setting] {
+		*field = value
+	}
+}
+
+// NewHandler returns a handler with the defaults that depend on nothing else, which openapi.yaml also lists. With these
+// the last retry comes 27 hours after the first attempt, so an outage overnight parks no deliveries.
+func NewHandler(name string) *inbox.Handler {
+	return &inbox.Handler{
+		Name: name, MessageTypes: []string{"*"}, Concurrency: 10, Timeout: 30 * time.Second, MaxRetryCount: 36,
+		Backoff: inbox.Backoff{Base: 5 * time.Second, Cap: time.Hour, Factor: 2, Jitter: 0.1},
+		Breaker: inbox.Breaker{Pause: 30 * time.Second}, BodyForm: inbox.BodyFormItem,
+		Late: inbox.LateIgnore, Ordering: inbox.OrderingNone, WhenParked: inbox.WhenParkedBlock, PassAfter: retries.Grace,
+	}
+}
+
+// Handler chooses the HandlerSettings of a new handler, except those that the user has named. h has the user's
+// settings already. sources may include others than the handler's. Without a catalog, no webhooks have a key.
+func Handler(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source, named Named) {
+	h.SafeDefaults = true
+	fill(named, settingCheckAnswer, &h.CheckAnswer, h.AsProvider)
+	if isForAlerts(h) {
+		return
+	}
+
+	fill(named, settingBodyForm, &h.BodyForm, inbox.BodyFormProvider)
+	fill(named, settingKeepAnswers, &h.KeepAnswers, handlerkind.Of(h) == handlerkind.HTTP)
+
+	chosen := orderFor(catalog, h, sources, named)
+	fill(named, settingOrdering, &h.Ordering, chosen.ordering)
+	fill(named, settingWhenParked, &h.WhenParked, chosen.whenParked)
+	fill(named, settingPassRejected, &h.PassRejected, chosen.passRejected)
+	fill(named, settingPassAfter, &h.PassAfter, chosen.passAfter)
+
+	fill(named, settingBreakerFailures, &h.Breaker.Failures, breakerFor(h))
+}
+
+// KeepHandler gives h the stored handler's HandlerSettings, except those that a file names. h has the file's settings
+// already. A file is applied again at each start, and may be older than the defaults.
+func KeepHandler(h, stored *inbox.Handler, named Named) {
+	h.SafeDefaults = stored.SafeDefaults
+	fill(named, settingBodyForm, &h.BodyForm, stored.BodyForm)
+	fill(named, settingKeepAnswers, &h.KeepAnswers, stored.KeepAnswers)
+	fill(named, settingCheckAnswer, &h.CheckAnswer, stored.CheckAnswer && h.AsProvider)
+	fill(named, settingOrdering, &h.Ordering, stored.Ordering)
+	fill(named, settingWhenParked, &h.WhenParked, stored.WhenParked)
+	fill(named, settingPassRejected, &h.PassRejected, stored.PassRejected)
+	fill(named, settingPassAfter, &h.PassAfter, stored.PassAfter)
+	fill(named, settingBreakerFailures, &h.Breaker.Failures, stored.Breaker.Failures)
+	ChangedHandler(h, stored, named)
+}
+
+// ChangedHandler gives a setting that a change turns on the meaning that it has in a new handler. Otherwise a default
+// that nobody has named would let messages pass each other in an order that the user has asked for.
+func ChangedHandler(h, before *inbox.Handler, named Named) {
+	if !before.SafeDefaults {
+		return // all its settings were named
+	}
+
+	if h.AsProvider && !before.AsProvider {
+		fill(named, settingCheckAnswer, &h.CheckAnswer, true)
+	}
+
+	getsOrder := h.Ordering == inbox.OrderingKey && before.Ordering != inbox.OrderingKey
+	reliesOnPassing := h.MaxConcurrency > 0
+	if getsOrder && h.PassRejected && !reliesOnPassing && !named[settingPassRejected] {
+		h.PassRejected = false
+		if h.Breaker.Failures == breakerFailures {
+			fill(named, settingBreakerFailures, &h.Breaker.Failures, breakerFor(h))
+		}
+	}
+}
+
+// isForAlerts reports whether the handler gets only inboxd's own notices.
+func isForAlerts(h *inbox.Handler) bool {
+	return handlerkind.Of(h) == handlerkind.Alert || slices.Equal(h.Sources, []string{inbox.OwnSource})
+}
+
+// breakerFor returns the failures that open a new handler's breaker. Without pass_rejected, a rejection would count, so
+// one type that the app always answers with 500 would hold up all others. Workers that are down don't pull at all.
+func breakerFor(h *inbox.Handler) int {
+	if h.PassRejected && !h.Pull {
+		return breakerFailures
+	}
+	return 0
+}
+
+// order has the settings that decide whether later messages wait for a failed one.
+type order struct {
+	ordering     inbox.Ordering
+	whenParked   inbox.WhenParked
+	passRejected bool
+	passAfter    time.Duration
+}
+
+var (
+	noOrder      = order{inbox.OrderingNone, inbox.WhenParkedBlock, true, retries.Grace}
+	passingOrder = order{inbox.OrderingKey, inbox.WhenParkedSkip, true, passAfter}
+	strictOrder  = order{inbox.OrderingKey, inbox.WhenParkedBlock, false, retries.Grace}
+)
+
+func orderFor(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source, named Named) order {
+	if named[settingOrdering] {
+		if h.Ordering == inbox.OrderingKey {
+			return strictOrder
+		}
+		return noOrder
+	}
+
+	// A worker that comes once a day would get only the first message of each key.
+	if h.PullEvery > 0 || slices.Contains(h.Sources, "*") {
+		return noOrder
+	}
+
+	found := keysOf(catalog, h, sources)
+	asksToBlock := named[settingWhenParked] && h.WhenParked == inbox.WhenParkedBlock
+	switch {
+	case found.tooWide:
+		return noOrder // the order is the handler's, so it would apply to that source too
+	case found.outbox, found.fitting && asksToBlock:
+		return strictOrder
+	case found.fitting:
+		return passingOrder
+	}
+	return noOrder
+}
+
+// orderingKeys says which kinds of key a handler's sources have. A message without a key waits for nothing.
+type orderingKeys struct {
+	outbox  bool // a service has chosen the key, and expects its order
+	fitting bool // the key of webhooks names an object
+	tooWide bool // the key may be a whole account or queue, so unrelated messages would wait for each other
+}
+
+func keysOf(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) (found orderingKeys) {
+	for _, source := range sources {
+		switch {
+		case !h.SubscribesTo(source.Name):
+		case source.Kind() == inbox.SourceOutbox:
+			found.outbox = true
+		case source.Kind() == inbox.SourceQueue:
+			found.tooWide = true
+		case catalog != nil && source.TakesRequests():
+			hasKey, spans := catalog.OrderingKey(source)
+			found.fitting = found.fitting || hasKey
+			found.tooWide = found.tooWide || (hasKey && spans != "")
+		}
+	}
+	return found
+}

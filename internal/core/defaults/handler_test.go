@@ -1,0 +1,115 @@
+package defaults_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// orderAndBreaker formats ordering, when_parked, pass_rejected, pass_after and breaker_failures.
+func orderAndBreaker(h *inbox.Handler) string {
+	return fmt.Sprintf("%s %s %t %s %d", h.Ordering, h.WhenParked, h.PassRejected, h.PassAfter, h.Breaker.Failures)
+}
+
+func namedSettings(names string) defaults.Named {
+	named := defaults.Named{}
+	for name := range strings.FieldsSeq(names) {
+		named[name] = true
+	}
+	return named
+}
+
+func TestOrderOfANewHandler(t *testing.T) {
+	t.Parallel()
+	const (
+		passing = "key skip true 5s 10"
+		strict  = "key block false 45s 0"
+		none    = "none block true 45s 10"
+		bare    = "none block false 45s 0"
+	)
+	sources := []*inbox.Source{
+		{Name: "shop", Provider: "stripe"},
+		{Name: "keyless", Provider: "standard-webhooks"},
+		{Name: "account", Provider: "xero"},
+		{Name: "outbox", Provider: inbox.ProviderOutbox},
+		{Name: "queue", Provider: inbox.ProviderQueue, Queue: "nats://broker/orders"},
+	}
+	catalog, err := providers.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	type handler = inbox.Handler
+	for name, c := range map[string]struct {
+		sources, named string
+		edit           func(*handler)
+		want           string
+	}{
+		"webhooks with a key":         {sources: "shop", want: passing},
+		"webhooks without a key":      {sources: "keyless", want: none},
+		"one source has no key":       {sources: "shop keyless", want: passing},
+		"a key for the whole account": {sources: "account", want: none},
+		"one source has such a key":   {sources: "shop account", want: none},
+		"an outbox":                   {sources: "outbox", want: strict},
+		"an outbox and webhooks":      {sources: "shop outbox", want: strict},
+		"a queue":                     {sources: "queue", want: none},
+		"a queue and an outbox":       {sources: "queue outbox", want: none},
+		"all sources":                 {sources: "* shop", want: none},
+		"only notices":                {sources: "inboxd", want: bare},
+		"a queue as the target":       {"shop", "", func(h *handler) { h.URL = "nats://broker/paid" }, passing},
+		"a function":                  {"shop", "", func(h *handler) { h.URL = "func:books" }, passing},
+		"workers":                     {"shop", "", func(h *handler) { h.Pull = true }, "key skip true 5s 0"},
+		"workers that come daily": {
+			"shop", "", func(h *handler) { h.Pull, h.PullEvery = true, 24*time.Hour }, "none block true 45s 0",
+		},
+		"a named order":      {"shop", "ordering", func(h *handler) { h.Ordering = inbox.OrderingKey }, strict},
+		"no order by name":   {sources: "outbox", named: "ordering", want: none},
+		"block by name":      {sources: "shop", named: "when_parked", want: strict},
+		"no passing by name": {sources: "shop", named: "pass_rejected", want: "key skip false 5s 0"},
+		"no breaker by name": {sources: "shop", named: "breaker_failures", want: "key skip true 5s 0"},
+		"a breaker, an outbox": {
+			"outbox", "breaker_failures", func(h *handler) { h.Breaker.Failures = 3 }, "key block false 45s 3",
+		},
+	} {
+		h := defaults.NewHandler("app")
+		h.URL = "https://app.example"
+		h.Sources = strings.Fields(c.sources)
+		if c.edit != nil {
+			c.edit(h)
+		}
+		defaults.Handler(catalog, h, sources, namedSettings(c.named))
+		if got := orderAndBreaker(h); got != c.want {
+			t.Errorf("%s: the settings are %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestOrderThatIsTurnedOnLaterIsStrict(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		isNew          bool
+		maxConcurrency int
+		named, want    string
+	}{
+		"a new handler":        {true, 0, "ordering", "key block false 45s 0"},
+		"passing is named":     {true, 0, "ordering pass_rejected", "key block true 45s 10"},
+		"its slots need it":    {true, 50, "ordering", "key block true 45s 10"},
+		"from an earlier time": {false, 0, "ordering", "key block true 45s 10"},
+	} {
+		before := defaults.NewHandler("app")
+		before.MaxConcurrency = c.maxConcurrency
+		defaults.Handler(nil, before, nil, nil)
+		before.SafeDefaults = c.isNew
+
+		h := *before
+		h.Ordering = inbox.OrderingKey
+		defaults.ChangedHandler(&h, before, namedSettings(c.named))
+		if got := orderAndBreaker(&h); got != c.want {
+			t.Errorf("%s: the settings are %q, want %q", name, got, c.want)
+		}
+	}
+}
