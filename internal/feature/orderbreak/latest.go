@@ -110,18 +110,17 @@ func addLatest(ctx context.Context, conn pg.Conn, page []*suspect) error {
 	_, _ = results.Exec() // results returns any error again on the next read
 	rows, _ = pg.BatchRows(results)
 	var (
-		a           acceptance
-		no, job     int64
-		messageType string
-		isQueued    bool
+		a        acceptance
+		no, job  int64
+		isQueued bool
 	)
 	_, err = pgx.ForEachRow(rows, []any{
-		&no, &a.Message, &a.MessageID, pg.Nullable(&a.EventTime), &a.ReceivedAt, &messageType, (*[]byte)(&a.Fetched),
+		&no, &a.Message, &a.MessageID, pg.Nullable(&a.EventTime), &a.ReceivedAt, &a.Type, (*[]byte)(&a.Fetched),
 		&a.At, &a.BeforeRepair, &a.IsRepeat, &a.IsBeforeGap, &a.IsErased, &isQueued, &job,
 	}, func() error {
 		s := page[no-1]
 		a.IsComing = isQueued || slices.ContainsFunc(replays, func(r replay) bool {
-			return r.ID == job && r.maySelect(a, messageType)
+			return r.ID == job && r.maySelect(a)
 		})
 		s.latest = append(s.latest, a)
 		return nil
@@ -141,11 +140,11 @@ type replay struct {
 
 // maySelect reports whether the job may send a message that the handler has accepted. It tests the conditions that
 // usually leave out a part of a history. The effect of others, such as a text, shows when the job has got that far.
-func (r *replay) maySelect(a acceptance, messageType string) bool {
+func (r *replay) maySelect(a acceptance) bool {
 	f := &r.Filter
 	isBefore := func(t, end time.Time) bool { return end.IsZero() || t.Before(end) }
 	repeats := !f.Missed && f.HasStatus(inbox.Done) && !a.At.After(r.CreatedAt)
 	return repeats && isBefore(a.ReceivedAt, f.To) && isBefore(a.At, f.DeliveredTo) &&
 		(f.Messages == nil || slices.Contains(f.Messages, a.Message)) &&
-		(f.MessageType == "" || inbox.Match(f.MessageType, messageType))
+		(f.MessageType == "" || inbox.Match(f.MessageType, a.Type))
 }

@@ -26,6 +26,7 @@ type acceptance struct {
 	BeforeRepair     time.Time // equals At, unless a repair has sent the message; then it is its first acceptance
 	ReceivedAt       time.Time
 	MessageID        string
+	Type             string
 	Fetched          inbox.Headers // set if a gap check has stored the message, whose number then says nothing of its age
 	OwnKey           string        // the message's ordering key without its parent; "" if it isn't known
 	IsRepeat         bool          // the handler's delivery of the message had finished before
