@@ -40,17 +40,29 @@ func (s *Server) answer(w http.ResponseWriter, in *ingress, submitted *submissio
 }
 
 // answerSpooled is like answer for a request in the spool, whose messages have no numbers yet.
-func (s *Server) answerSpooled(w http.ResponseWriter, in *ingress) {
-	s.cfg.Tally.Take(in.source.ID)
+func (s *Server) answerSpooled(w http.ResponseWriter, a *arrival) {
+	if !providers.IsUnverified(a.items[0].MessageID) { // see submission.isUnverified
+		s.cfg.Tally.Take(a.in.source.ID)
+	}
+
 	w.Header().Set("Inbox-Spooled", "true")
-	write(w, in.verifier.Answer())
+	write(w, a.in.verifier.Answer())
+}
+
+// isUnverified reports whether the submission is an unsigned notice. Health doesn't count those as taken, because they
+// are accepted even while a wrong secret makes the source refuse every webhook.
+func (s *submission) isUnverified() bool {
+	return len(s.messages) == 1 && providers.IsUnverified(s.messages[0].MessageID)
 }
 
 // count updates the metrics and traffic counts for a committed submission. It returns the number of messages that are
 // not duplicates.
 func (s *Server) count(submitted *submission, traffic *counter) (accepted int) {
 	name := submitted.source.Name
-	s.cfg.Tally.Take(submitted.source.ID)
+	if !submitted.isUnverified() {
+		s.cfg.Tally.Take(submitted.source.ID)
+		traffic.accepted.Add(1)
+	}
 	s.cfg.Failures.count(s.cfg.Snapshots.Current(), submitted.messages, submitted.stored)
 
 	for _, row := range submitted.stored {
@@ -71,7 +83,6 @@ func (s *Server) count(submitted *submission, traffic *counter) (accepted int) {
 	}
 
 	s.metrics.accepted.WithLabelValues(name).Add(float64(accepted))
-	traffic.accepted.Add(1)
 	return accepted
 }
 

@@ -86,6 +86,19 @@ func (in *ingress) admitPath(r *http.Request) (reason string) {
 	return ""
 }
 
+// hasToken reports whether an escaped path has a valid path token after the source's name.
+func (a *access) hasToken(path string) bool {
+	if len(a.tokens) == 0 {
+		return false
+	}
+
+	_, rest := cutSegment(path) // "in"
+	_, rest = cutSegment(rest)  // the source's name
+	escaped, _ := cutSegment(rest)
+	token, err := url.PathUnescape(escaped)
+	return err == nil && matchesAny(a.tokens, token)
+}
+
 // hasSecret reports whether a valid path contains one of the source's secrets, which no message may have. A secret may
 // span segments, because base64 has slashes, and may itself contain what looks like an escape.
 func (in *ingress) hasSecret(escaped string) bool {

@@ -125,7 +125,9 @@ func (c *Recheck) verify(ctx context.Context, by inbox.Actor, id int64, dryRun b
 			v.Refused = refusedRow
 			return v, nil
 		case !errors.Is(err, inbox.ErrStaleSnapshot):
-			c.Tally.Take(s.source.ID)
+			if !s.isUnverified() {
+				c.Tally.Take(s.source.ID)
+			}
 			c.Failures.count(snapshot, s.messages, v.Stored)
 			if slices.ContainsFunc(v.Stored, func(s inbox.Stored) bool { return s.DifferentBody }) {
 				v.Refused = inbox.DifferentBody
@@ -177,8 +179,11 @@ func (c *Recheck) read(
 		request.BodyLimit = bodyLimit(source, verifier, cmp.Or(c.BodyLimit, defaultBodyLimit))
 	}
 
+	// The request may be from a time when the URL was open, or had a token that has since been withdrawn.
+	asked, err := newAccess(source)
+	request.AtSecretURL = err == nil && asked.hasToken(request.Path)
+
 	if q.RefusedFor == wrongAddress || q.RefusedFor == wrongPassword {
-		asked, err := newAccess(source)
 		if err != nil {
 			return nil, "misconfigured", ""
 		}

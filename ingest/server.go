@@ -195,7 +195,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	s.metrics.latency.Observe(time.Since(a.complete).Seconds())
 	if submitted == nil {
-		s.answerSpooled(w, in)
+		s.answerSpooled(w, &a)
 		return
 	}
 	s.answer(w, in, submitted)
@@ -326,6 +326,7 @@ func newRequest(r *http.Request, in *ingress, publicURL string, body []byte, arr
 	return &providers.Request{
 		Method: r.Method, Path: path, RawQuery: r.URL.RawQuery, URL: in.source.URL(publicURL, path, r.URL.RawQuery),
 		Header: r.Header, Body: body, Now: arrivedAt, BodyLimit: in.bodyLimit, KeptPath: in.keptPath(r),
+		AtSecretURL: in.access.hasToken(path),
 	}
 }
 

@@ -47,7 +47,8 @@ type sheet struct {
 	events   *eventsSpec // nil if the provider has no list of past events
 	variants map[string]spec
 
-	alsoUnsigned *bool // whether the vendor also sends unsigned requests; nil if the sheet doesn't say
+	alsoUnsigned *bool             // whether the vendor also sends unsigned requests; nil if the sheet doesn't say
+	unsignedKind *unsignedKindSpec // those that a secret URL accepts; nil if it accepts none
 }
 
 // openToAll are the keys that every source may set, because only the source's owner knows their values.
@@ -236,10 +237,7 @@ func parseSheet(file string, text []byte) (*sheet, error) {
 	members["settings"] = r.texts(&s.settings)
 	members["facts"] = func(n node) { r.object(n, s.facts.members(r)) }
 	members["events"] = func(n node) { s.events = readEvents(r, n) }
-	members["also_unsigned"] = func(n node) {
-		s.alsoUnsigned = new(bool)
-		r.flag(s.alsoUnsigned)(n)
-	}
+	members["also_unsigned"] = func(n node) { s.readAlsoUnsigned(r, n) }
 	members["variants"] = func(n node) { variants = n }
 	r.object(root, members)
 	if _, misnamed := misnamedSheet(file); misnamed {
@@ -268,12 +266,13 @@ func parseSheet(file string, text []byte) (*sheet, error) {
 		r.fail(root, "unnamed is not the name of a variant")
 	}
 	for name, variant := range s.variants {
-		// A source must explicitly choose to verify nothing. Queues are exempt: the broker controls who may write.
+		// A source must explicitly choose to verify nothing.
 		unasked := name == "" || name == s.fallback || name == s.unnamed
-		if variant.signature.scheme == "none" && s.name != "none" && s.name != inbox.ProviderQueue && unasked {
+		if variant.signature.scheme == "none" && !s.verifiesNothing() && unasked {
 			r.fail(root, "variant %q verifies nothing, so it can't be the default", name)
 		}
 	}
+	s.checkUnsignedKind(r, root)
 	if len(r.errs) > 0 {
 		return nil, errors.Join(r.errs...)
 	}
@@ -314,11 +313,15 @@ func (s *sheet) readVariant(r *reader, f field, variant spec) {
 	members := variant.members(r)
 	members["replaces"] = func(node) {}
 	r.object(f.value, members)
-	if at >= 0 && variant.signature.scheme == "none" {
+	if at >= 0 && variant.signature.scheme == "none" && !s.verifiesNothing() {
 		r.fail(f.value, "verifies nothing, so it can't replace another variant")
 	}
 	s.variants[f.name] = variant
 }
+
+// verifiesNothing reports whether the choice of this sheet is a choice to verify nothing. For a queue, the broker
+// controls who may write.
+func (s *sheet) verifiesNothing() bool { return s.name == "none" || s.name == inbox.ProviderQueue }
 
 // open returns the keys that a source may set.
 func (s *sheet) open() []string { return slices.Concat(s.settings, openToAll) }
@@ -341,6 +344,7 @@ func (c *Catalog) Configure(src *inbox.Source) (*Verifier, error) {
 	// An event that is fetched from the provider's list has no query, and must get the same id as its webhook.
 	sheet, _ := c.sheet(src.Provider)
 	v.query = v.queryRules(src, src.QueryInID && sheet.events == nil)
+	v.unsignedKind = sheet.unsignedKind.compile(v.build)
 	v.wantStoredKeys(src.LookupKeys...)
 	v.wantStoredKeys(src.TenantKey)
 	return v, nil
@@ -384,7 +388,7 @@ func (c *Catalog) variant(provider, name string) (*sheet, spec, error) {
 	found, ok := s.variants[name]
 	if !ok {
 		return nil, spec{}, &inbox.InvalidError{Field: "variant", Detail: fmt.Sprintf("%q is not a variant of %s; its "+
-			"variants are: %s", name, s.name, strings.Join(slices.Sorted(maps.Keys(s.variants)), ", "))}
+			"variants are: %s", name, s.name, strings.Join(s.currentNames(), ", "))}
 	}
 	return s, found, nil
 }

@@ -22,12 +22,12 @@ func TestConfigureMistakes(t *testing.T) {
 		{
 			"an unknown variant",
 			inbox.Source{Provider: "stripe", Variant: "v0", Secrets: secrets{"x"}},
-			[]string{`variant "v0" is not a variant of stripe; its variants are: by-payment, objects, thin, v1`},
+			[]string{`variant "v0" is not a variant of stripe; its variants are: by-payment, thin`},
 		},
 		{
 			"no variant where there are two",
 			inbox.Source{Provider: "shippo", Secrets: secrets{"x"}},
-			[]string{"variant ", "hmac, hmac-by-shipment, url-token, url-token-by-shipment"},
+			[]string{"variant ", "hmac-by-shipment, url-token-by-shipment"},
 		},
 		{"no secret", inbox.Source{Provider: "stripe"}, []string{"secrets are missing"}},
 		{"an empty secret", inbox.Source{Provider: "stripe", Secrets: secrets{""}}, []string{"secrets[0] is empty"}},

@@ -49,6 +49,8 @@ type Variant struct {
 	AsProvider string `json:"as_provider"`
 	// ReplacedBy is the variant that new sources should use instead. This variant still works.
 	ReplacedBy string `json:"replaced_by,omitempty"`
+	// Alters lists the sheet's keys that differ in the last of the variant's successors, such as message_id.
+	Alters []string `json:"alters,omitempty"`
 
 	// Decisions describes the requests whose answer the vendor acts on. It gets inboxd's answer, not the app's.
 	Decisions string `json:"decisions,omitempty"`
@@ -125,6 +127,7 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 			Advice:     slices.Concat(spec.advice), // nil if a variant has emptied it, as after a round trip through JSON
 			URLWithout: spec.urlWithout,
 		}
+		v.Alters = s.alteredKeys(&spec)
 		v.Warnings = append(v.Warnings, s.repeatWarning(&spec)...)
 		if len(spec.lookupKeys) > 0 { // a variant may replace the sheet's list by an empty one
 			v.LookupKeys = spec.lookupKeys

@@ -28,6 +28,8 @@ type Request struct {
 	BodyLimit int64
 	// KeptPath is the end of Path that the messages keep; see inbox.Headers.Path. The caller has checked it.
 	KeptPath string
+	// AtSecretURL is set if Path has one of the source's path tokens. The caller has checked it.
+	AtSecretURL bool
 	// Reserve is called for an authentic batch before its items are allocated, because a tiny item needs a hundred
 	// times its length in memory. copied is the number of bytes that the items copy from a decoded body. If Reserve
 	// returns false, Verify refuses the request as TooLarge. It must not block. If it is nil, a batch has no limit.
@@ -46,7 +48,7 @@ type Item struct {
 	Body        []byte    // the exact bytes of the request's body, or of one item in it
 	Secret      int       // the index of the secret that verified it; -1 for a published key or no signature
 	Derived     bool      // the provider sent no id, so it was derived from other fields or the body
-	TokenHeader string    // the header that contains the secret itself and must not be stored, or ""
+	TokenHeader string    // a header not to store: it has the secret itself, or an unverified signature; or ""
 	OwnMessage  bool      // a different body with the same id is a separate message
 	// Compared returns the part of a body to compare when two messages have the same id. It is nil if the whole body
 	// is compared. It accepts new and stored bodies, returns an unreadable body unchanged, and is safe for concurrent
@@ -154,6 +156,8 @@ type Verifier struct {
 	required   []func(*requestState) bool
 	handshakes []handshake
 
+	unsignedKind *unsignedKind // nil if the sheet accepts no unsigned kind of request
+
 	array   *scanPlan // finds the array of items; nil if requests aren't split
 	arrayAt int       // the array's slot
 	whole   *identity
@@ -196,6 +200,9 @@ func (v *Verifier) verify(c *requestState) ([]Item, Reason) {
 		c.detail = c.whyUndecoded()
 		return nil, TooLarge
 	case reason != "":
+		if item, ok := v.unverified(c, reason); ok {
+			return []Item{item}, ""
+		}
 		return nil, reason
 	case v.array != nil:
 		return v.split(c)

@@ -11,12 +11,9 @@ facts:
   pitfalls:
     - The body is not signed. Fetch the data from the API before you rely on it.
     - >-
-      Notifications of QR codes and the older IPN are not signed at all, and are refused. A payment's notification_url
-      can get both IPNs and webhooks. To turn IPNs off, add ?source_news=webhooks to it.
-    - >-
-      If your app acts on IPNs, connect the provider none instead, with the settings {"message_id": "{fresh}"}. Only
-      the secret URL then protects the source. Events aren't ordered, and each retry is a new message.
-    - Variant by-payment orders chargebacks and fraud alerts with their payment.
+      The older IPN can't be verified, so it arrives only at a secret URL, with a type such as unverified.payment. IPNs
+      aren't ordered, and each retry is a new message. Other unsigned notifications, such as Point's, are refused.
+    - Chargebacks and fraud alerts are ordered with their payment.
     - >-
       Merchant orders and claims aren't ordered with their payments. A subscription isn't ordered with its invoices
       (subscription_authorized_payment) or payments.
@@ -24,12 +21,13 @@ facts:
       The attempts to pay for one order aren't ordered, because each is a new payment. A payment's notification has no
       field for the order to use as ordering_key. Fetch the merchant order before you cancel an order.
     - >-
-      Detail: Many topics have an action such as "update" or "created". Variant topics puts the topic in front of it,
-      as in topic_merchant_order_wh.update. Variant actions uses the action alone.
+      Detail: Many topics have an action such as "update" or "created". The type has the topic in front of it, as in
+      topic_merchant_order_wh.update.
   sources:
     - mercadopago/sdk-nodejs
     - mercadopago/sdk-go
     - mercadopago/openapi
+    - mercadopago.com/developers, IPN
     - mercadopago.com/developers, Orders notifications
     - mercadopago.com/developers, Additional information about notifications
     - mercadopago.com.ar/developers/en/guides/notifications/webhooks
@@ -61,8 +59,21 @@ variants:
 default: by-payment
 unnamed: actions
 
-# IPNs, and the notifications of QR codes.
-also_unsigned: true
+path_token: true
+# An IPN only names an object. It must have nothing that an app could read as a webhook. Some apps fetch its resource
+# with their access token, so that must be at Mercado Pago.
+also_unsigned:
+  when:
+    - {value: "{query:topic}", matches: '\w+'}
+    - {value: "{query:id}", matches: '[\w-]+'}
+    - {value: "{query:data.id}", present: false}
+    - when: [{value: "{trim:body}", present: true}, {value: "{trim:body}", not_among: ["{}"]}]
+      value: "{trim:body}"
+      matches: '\{\s*"(resource|topic)"\s*:\s*"[^"]*"\s*,\s*"(resource|topic)"\s*:\s*"[^"]*"\s*\}'
+    - when: [{value: "{trim:body}", present: true}, {value: "{trim:body}", not_among: ["{}"]}]
+      value: "{json:topic} {json:resource}"
+      matches: '\w+ (https://api\.mercado(libre|pago)\.com/[\w/]+/)?[\w-]+'
+  message_type: "{query:topic}"
 
 secrets:
   secret: the secret signature that the dashboard shows for the application

@@ -27,7 +27,6 @@ func TestWarningsNameWhatAnAppMayNeed(t *testing.T) {
 	for _, test := range []struct{ provider, variant, want string }{
 		{"paddle", "", "aren't ordered with their subscriptions"},
 		{"paddle", "", "X-Forwarded-For"},
-		{"pagbank", "", "--variant unsigned"},
 		{"yookassa", "", "X-Forwarded-For"},
 		{"yookassa", "plain", "inboxd handlers change app --credentials-file -"},
 		{"shopify", "events-by-resource", "events-by-object is recommended"},
