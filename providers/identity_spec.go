@@ -2,6 +2,7 @@ package providers
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -137,7 +138,7 @@ func (r *reader) choices(to *[]template) func(node) {
 // keys reads templates whose values must distinguish messages.
 func (r *reader) keys(to *[]template) func(node) {
 	return r.each(to, func(to *template) func(node) {
-		members := map[string]func(node){"text": r.template(to, identityPlaces), "fields": r.fields(to)}
+		members := map[string]func(node){"text": r.template(to, identityPlaces), "fields": r.fields(to, fieldPlaces)}
 		return r.choice(to, members, &head{}, func() error { return to.identifies() })
 	})
 }
@@ -148,7 +149,7 @@ func (r *reader) ids(to *[]template) func(node) {
 	return r.each(to, func(to *template) func(node) {
 		var head head
 		members := map[string]func(node){
-			"text": r.template(to, identityPlaces), "fields": r.fields(to), "apart": r.template(&head.apart, identityPlaces),
+			"text": r.template(to, identityPlaces), "fields": r.fields(to, fieldPlaces), "apart": r.apart(&head.apart),
 		}
 		return r.choice(to, members, &head, func() error {
 			if head.apart != nil {
@@ -157,6 +158,17 @@ func (r *reader) ids(to *[]template) func(node) {
 			return to.identifies()
 		})
 	})
+}
+
+// apart reads a template, or a list of places like that of fields, which may also have checksums.
+func (r *reader) apart(to *template) func(node) {
+	return func(n node) {
+		if n.kind == kindList {
+			r.fields(to, append(slices.Clone(fieldPlaces), ofSHA256))(n)
+			return
+		}
+		r.template(to, identityPlaces)(n)
+	}
 }
 
 // choice reads a template, or an object with one of the members and optional conditions under when. The template has
@@ -185,14 +197,14 @@ func (r *reader) choice(to *template, members map[string]func(node), head *head,
 }
 
 // fields reads the places whose texts together identify a message. A place that ends in "?" is optional.
-func (r *reader) fields(to *template) func(node) {
+func (r *reader) fields(to *template, allowed []placeKind) func(node) {
 	return func(n node) {
 		var texts []string
 		r.texts(&texts)(n)
 		p := place{kind: ofFields}
 		for _, text := range texts {
 			name, optional := strings.CutSuffix(text, "?")
-			of, err := parsePlace(name, fieldPlaces)
+			of, err := parsePlace(name, allowed)
 			if err != nil {
 				r.fail(n, "%s: %w", text, err)
 				return

@@ -3,7 +3,7 @@
 package queues_test
 
 import (
-	"regexp"
+	"fmt"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -11,29 +11,47 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
-// TestDebeziumRepeats: with the manual's settings, an event that Debezium's outbox router publishes again is a
-// duplicate. The records are made up, with the headers that the router's documentation describes.
+// TestDebeziumRepeats: an event that Debezium's outbox router publishes again is a duplicate, but no other record is.
+// The records are made up, with the headers that the router's documentation describes.
 func TestDebeziumRepeats(t *testing.T) {
 	t.Parallel()
-	settings := regexp.MustCompile(`(?s)### Debezium.*?--settings '(.*?)'`).
-		FindSubmatch(rig.ReadFile(t, "../../docs/queues.md"))
-	if settings == nil {
-		t.Fatal("docs/queues.md has no settings for Debezium")
-	}
 	url, kafka := newTopics(t)
 	w := rig.NewWorld(t)
-	w.Start(t).Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in&group=erp",
-		"--settings", string(settings[1]))
-	for _, id := range []string{"1", "1", "2"} {
-		produce(t, kafka, &kgo.Record{Key: []byte("order-7"), Value: []byte("event " + id), Headers: []kgo.RecordHeader{
+	i := w.Start(t)
+	i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in&group=erp")
+
+	// This source is as 0.4.7 has stored it, and its file is applied again.
+	file := rig.TempFile(t, fmt.Sprintf("sources:\n  - {name: old, provider: queue, queue: %q}\n", url+"in&group=old"))
+	i.Command(t, 0, "apply", "-f", file)
+	w.Exec(t, `UPDATE source SET variant = '' WHERE name = 'old'`)
+	i.Command(t, 0, "apply", "-f", file)
+	i.Command(t, 0, "sources", "change", "old", "--silent-after", "24h") // the instance loads the source again
+
+	write := func(id, body string) {
+		produce(t, kafka, &kgo.Record{Key: []byte("order-7"), Value: []byte(body), Headers: []kgo.RecordHeader{
 			{Key: "id", Value: []byte(id)}, {Key: "type", Value: []byte("OrderPaid")},
 		}})
 	}
-	rig.Eventually(t, "the last event is stored", func() bool {
-		return w.Count(t, `SELECT count(*) FROM inbox_message WHERE body = 'event 2'`) == 1
+	uuid := func(n int) string { return fmt.Sprintf("0b9e5c1a-7d42-4f6b-9a3e-%012d", n) }
+	for n := range 30 {
+		write(uuid(n), "paid")
+	}
+	for n := range 12 {
+		write(uuid(18+n), "paid")
+	}
+	write("7", "paid")
+	write("7", "paid")
+	write(uuid(0), "last")
+
+	rig.Eventually(t, "both sources have stored the last record", func() bool {
+		return w.Count(t, `SELECT count(*) FROM inbox_message WHERE body = 'last'`) == 2
 	})
-	const stored = `SELECT count(*) FROM inbox_message WHERE message_type = 'OrderPaid' AND ordering_key = 'order-7'`
-	if n := w.Count(t, stored); n != 2 {
-		t.Errorf("%d messages are stored with their type and key, want 2", n)
+	const stored = `
+SELECT count(*) FROM inbox_message AS m JOIN source AS s ON s.id = m.source_id
+WHERE s.name = $1 AND message_type = 'OrderPaid' AND ordering_key = 'order-7'`
+	for source, want := range map[string]int{"erp": 30 + 3, "old": 42 + 3} {
+		if n := w.Count(t, stored, source); n != want {
+			t.Errorf("%s has %d messages with their type and key, want %d", source, n, want)
+		}
 	}
 }

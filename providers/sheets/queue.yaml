@@ -10,9 +10,43 @@ facts:
   pitfalls:
     - Anyone who can write to the queue can send messages. The broker controls access, not inboxd.
     - >-
-      A message that is published twice has a different position in the queue, and often a different id. Have producers
-      set an id, or read it from the body.
-  sources: [cloudevents/spec]
+      A message that is published twice has a different position in the queue. It is a duplicate only if it has an id,
+      or a UUID in a header such as id or eventId. Otherwise, read an id from the body.
+  sources: [cloudevents/spec, "debezium.io, Outbox Event Router"]
+
+variants:
+  original: {}
+  event-ids:
+    replaces: original
+    message_id:
+      - fields: [header:Ce-Source, header:Ce-Id]
+      - fields: ["cloudevent:source", "cloudevent:id"]
+      # Producers have their own names for an event's id. Debezium's outbox router calls it id. But such a header may
+      # also name an order, so only a message that repeats another one in all of these places is a duplicate.
+      - text: "{header:Event-Id|Event_id|Eventid|X-Event-Id|Message_id|Messageid|X-Message-Id|Id}"
+        apart:
+          - sha256:body
+          - header:Ordering-Key?
+          - header:Routing-Key?
+          - header:Type?
+          - header:Event-Type|Event_type|Eventtype|X-Event-Type?
+        when:
+          # The quotes are from a converter that writes headers as JSON. A UUID has a version, unlike an unset one.
+          - value: "{header:Event-Id|Event_id|Eventid|X-Event-Id|Message_id|Messageid|X-Message-Id|Id}"
+            matches: '(?i)"?[0-9a-f]{8}-[0-9a-f]{4}-[1-9a-f][0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}"?'
+          # A UUID that is also the key names an object, whose states may repeat.
+          - when:
+              - value: "{header:Event-Id|Event_id|Eventid|X-Event-Id|Message_id|Messageid|X-Message-Id|Id}"
+                equals: "{header:Ordering-Key}"
+            value: "{header:Ordering-Key}"
+            present: false
+          # The drivers use the position as Message-Id if the producer has set none.
+          - when: [{value: "{header:Message-Id}", present: true}]
+            value: "{header:Message-Id}"
+            equals: "{header:Queue-Position}"
+      - "{header:Message-Id}"
+default: event-ids
+unnamed: original
 
 signature:
   scheme: none
