@@ -38,6 +38,7 @@ var permissions = map[string]permission{
 
 	"ListUnregistered": {role: inbox.RoleRead},
 
+	"GetSourceProvider":  {role: inbox.RoleRead, scoped: true},
 	"ListSourceSecrets":  {role: inbox.RoleRead, scoped: true},
 	"AddSourceSecret":    {role: inbox.RoleAdmin, scoped: true},
 	"RotateSourceSecret": {role: inbox.RoleAdmin, scoped: true},

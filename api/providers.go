@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // ListProviders handles GET /providers.
@@ -27,13 +28,36 @@ func (s *server) GetProvider(_ context.Context, request GetProviderRequestObject
 	if !ok {
 		return nil, notFound("provider", request.Name)
 	}
-	// The two types have the same JSON fields, so the response matches `inboxd providers show --json`.
+	shown, err := showProvider(p.Current())
+	return GetProvider200JSONResponse(shown), err
+}
+
+// GetSourceProvider handles GET /sources/{name}/provider.
+func (s *server) GetSourceProvider(
+	ctx context.Context, request GetSourceProviderRequestObject,
+) (GetSourceProviderResponseObject, error) {
+	source, err := s.cfg.Store.Source(ctx, request.Name)
+	if err != nil {
+		return nil, orNotFound(err, "source", request.Name)
+	}
+	p, ok := s.cfg.Catalog.Provider(source.Provider)
+	if !ok {
+		return nil, notFound("provider", source.Provider)
+	}
+
+	shown, err := showProvider(p.CurrentWith(source.Variant))
+	return GetSourceProvider200JSONResponse(shown), err
+}
+
+// showProvider converts between two types with the same JSON fields, so that a response matches
+// `inboxd providers show --json`.
+func showProvider(p *providers.Provider) (shown Provider, _ error) {
 	text, err := json.Marshal(p)
 	if err != nil {
-		return nil, err
+		return Provider{}, err
 	}
-	var shown GetProvider200JSONResponse
-	return shown, json.Unmarshal(text, &shown)
+	err = json.Unmarshal(text, &shown)
+	return shown, err
 }
 
 func mockWithSecrets() error {

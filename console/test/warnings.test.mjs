@@ -28,12 +28,25 @@ test('the warnings of a sheet are shown with a new source’s URL, and on its pa
 
 test('a source that an earlier release stored without a variant shows the one that it has', async t => {
   const inboxd = await start(t)
-  const source = await inboxd.call('POST', '/sources', { name: 'desk', provider: 'zendesk', mock: true })
+  const desk = { name: 'desk', provider: 'zendesk', variant: 'invocation', mock: true }
+  const source = await inboxd.call('POST', '/sources', desk)
   const page = await open(t, inboxd, { token: await inboxd.token('admin') })
   await page.route('**/api/v1/sources/desk', route => route.fulfill({ json: { ...source, variant: '' } }))
   await page.goto('/console/sources/desk?tab=settings')
   await page.getByRole('button', { name: 'Change…', exact: true }).click()
   assert.equal(await page.getByRole('combobox', { name: 'Variant' }).inputValue(), 'invocation')
+})
+
+test('a source is offered the current variants, and its own', async t => {
+  const inboxd = await start(t)
+  await inboxd.call('POST', '/sources', { name: 'old', provider: 'stripe', variant: 'v1', mock: true })
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/sources/old?tab=settings' })
+  await page.getByRole('button', { name: 'Change…', exact: true }).click()
+  const variant = page.getByRole('combobox', { name: 'Variant' })
+  assert.equal(await variant.inputValue(), 'v1')
+  const offered = await variant.getByRole('option').allTextContents()
+  assert.deepEqual(offered, ['by-payment', 'thin', 'v1 (replaced by by-payment)'])
+  await page.getByText('a change to by-payment alters').waitFor()
 })
 
 test('a new handler shows its warnings', async t => {

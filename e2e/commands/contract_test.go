@@ -44,6 +44,8 @@ func TestContractOfEveryOperation(t *testing.T) {
 	w.Must(t, 200, "ListProviders", "/providers", "")
 	w.Must(t, 200, "GetProvider", "/providers/stripe", "")
 	w.Must(t, 404, "GetProvider", "/providers/"+nobody, "")
+	w.Must(t, 200, "GetSourceProvider", "/sources/shop/provider", "")
+	w.Must(t, 404, "GetSourceProvider", "/sources/"+nobody+"/provider", "")
 	w.Must(t, 201, "CreateSource", "/sources", `{"name": "mock", "provider": "github", "mock": true}`)
 	w.Must(t, 422, "CreateSource", "/sources", `{"name": "more", "provider": "github", "mock": true, "secrets": ["s"]}`)
 	w.Must(t, 200, "TestSource", "/sources/mock/test", "")

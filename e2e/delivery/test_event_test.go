@@ -114,8 +114,8 @@ func TestProvidersOfAPI(t *testing.T) {
 	for _, entry := range list.Items {
 		var shown providers.Provider
 		i.Call(t, http.MethodGet, "/providers/"+entry.Name, nil, &shown)
-		if want, _ := catalog.Provider(entry.Name); !reflect.DeepEqual(&shown, want) {
-			t.Errorf("%s is\n%+v, want\n%+v", entry.Name, shown, want)
+		if want, _ := catalog.Provider(entry.Name); !reflect.DeepEqual(&shown, want.Current()) {
+			t.Errorf("%s is\n%+v, want\n%+v", entry.Name, shown, want.Current())
 		}
 	}
 }

@@ -137,14 +137,22 @@ const outbox: Schemas['Provider'] = {
   facts: { vendor: 'Outbox of a service', category: 'generic', sure: 'verified' }
 }
 
-export function useProvider(name: string | undefined): Schemas['Provider'] | undefined {
-  return useLoad(
-    async signal =>
-      name === undefined
-        ? undefined
-        : name === 'outbox'
-          ? outbox
-          : await call('get', '/providers/{name}', { path: { name }, signal }),
-    name ?? ''
-  ).data
+// useProvider loads a source's provider, which has the source's variant even if another one replaces it. Without a
+// source, it loads the named provider.
+export function useProvider(source: Schemas['Source'] | undefined, chosen?: string): Schemas['Provider'] | undefined {
+  const name = source?.provider ?? chosen
+  const load = async (signal: AbortSignal) => {
+    if (name === undefined) return undefined
+    if (name === 'outbox') return outbox
+    if (source === undefined) return await call('get', '/providers/{name}', { path: { name }, signal })
+    return await call('get', '/sources/{name}/provider', { path: { name: source.name }, signal })
+  }
+  return useLoad(load, JSON.stringify([name, source?.name, source?.variant])).data
 }
+
+// variantOf returns the variant that a source has. A stored source may name none.
+export const variantOf = (
+  provider: Schemas['Provider'] | undefined,
+  source: Pick<Schemas['Source'], 'variant'> | undefined
+): Schemas['ProviderVariant'] | undefined =>
+  provider?.variants.find(v => v.name === (source?.variant || provider.unnamed || provider.default || ''))

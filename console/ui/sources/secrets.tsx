@@ -7,7 +7,7 @@ import { useGet } from '../lib/load'
 import { Section } from '../lib/section'
 import { Overlap, SecretField, SecretList } from '../secrets'
 import type { Me } from '../signin'
-import { useProvider, Warnings } from './provider'
+import { useProvider, variantOf, Warnings } from './provider'
 
 const signsBacklog =
   'Handlers that send as the provider use only valid secrets, also for unfinished deliveries, so their apps need one.'
@@ -23,7 +23,7 @@ interface ReplaceProps {
 // ReplaceSecret replaces a source's secret. If the old secret was wrong, the overlap defaults to none.
 export function ReplaceSecret({ source, wrong = false, caveat, close, done }: ReplaceProps): JSX.Element {
   const about = useGet('/sources/{name}', { path: { name: source } })
-  const long = isLong(useProvider(about.data?.provider), about.data?.variant)
+  const long = isLong(variantOf(useProvider(about.data), about.data))
   const secrets = useGet('/sources/{name}/secrets', { path: { name: source } })
   const ending = secrets.data?.items.filter(s => s.not_after === undefined).length ?? 0
   const warning = `All ${ending} secrets will end. To replace only one, add the new secret and retire the old one.`
@@ -52,9 +52,8 @@ export function ReplaceSecret({ source, wrong = false, caveat, close, done }: Re
   )
 }
 
-// isLong reports whether a provider's secret is a key or certificate of several lines. Other secrets are masked.
-export function isLong(provider: Schemas['Provider'] | undefined, variant = ''): boolean {
-  const v = provider?.variants.find(v => v.name === (variant || provider.default || ''))
+// isLong reports whether a variant's secret is a key or certificate of several lines. Other secrets are masked.
+export function isLong(v: Schemas['ProviderVariant'] | undefined): boolean {
   return v !== undefined && !/^(hmac|digest|token|paytm|jwt-hs256|none)$/.test(v.scheme)
 }
 
@@ -69,7 +68,7 @@ export function SourceSecrets({
 }): JSX.Element {
   const { name } = source
   const list = useGet('/sources/{name}/secrets', { path: { name } })
-  const long = isLong(useProvider(source.provider), source.variant)
+  const long = isLong(variantOf(useProvider(source), source))
   const changed = () => {
     list.reload()
     done()

@@ -7,14 +7,23 @@ import { type Change, type Setting, SettingsSection } from '../lib/settings'
 import { Fact } from '../lib/table'
 import type { Me } from '../signin'
 import { LookupFacts } from './lookup'
-import { useChangeWarnings } from './provider'
+import { useChangeWarnings, variantOf } from './provider'
 
 type Source = Schemas['Source']
+
+// Only the source's own variant can be a replaced one.
+const variantLabel = (v: Schemas['ProviderVariant']) =>
+  v.replaced_by === undefined ? v.name : `${v.name} (replaced by ${v.replaced_by})`
+
+const variantHint = (v: Schemas['ProviderVariant'] | undefined) =>
+  v?.alters === undefined
+    ? 'the provider’s signature scheme'
+    : `a change to ${v.replaced_by} alters ${v.alters.join(', ')}`
 
 // settingsOf returns the settings that apply to a source. Some apply only to sources that receive requests.
 function settingsOf(s: Source, provider: Schemas['Provider'] | undefined): Setting[] {
   const requests = s.provider !== 'outbox' && s.queue === ''
-  const variants = provider?.variants.map(v => [v.name, v.name]) ?? []
+  const variants = provider?.variants.map(v => [v.name, variantLabel(v)]) ?? []
   const tenantKey = provider?.variants.find(v => v.tenant_key)?.tenant_key ?? '{json:account}'
   const all: Array<Setting | false> = [
     {
@@ -26,7 +35,7 @@ function settingsOf(s: Source, provider: Schemas['Provider'] | undefined): Setti
     variants.length > 1 && {
       field: 'variant',
       label: 'Variant',
-      hint: 'the provider’s signature scheme',
+      hint: variantHint(variantOf(provider, s)),
       choices: Object.fromEntries(variants)
     },
     {
@@ -146,7 +155,7 @@ export function SourceSettings({ source: s, provider, me, done }: Props): JSX.El
   const [warnings, showWarnings] = useChangeWarnings(s)
   const values = {
     ...Object.fromEntries(settings.map(({ field }) => [field, String(s[field as keyof Source] ?? '')])),
-    variant: s.variant || provider?.unnamed || provider?.default || '',
+    variant: variantOf(provider, s)?.name ?? s.variant,
     ignore_unrouted: typesToText(s.ignore_unrouted ?? []),
     ignore_different_bodies: String(s.ignore_different_bodies ?? false),
     keep_path: String(s.keep_path ?? false),
@@ -169,7 +178,7 @@ export function SourceSettings({ source: s, provider, me, done }: Props): JSX.El
     )
     done()
   }
-  const suggested = provider?.variants.find(v => v.name === values.variant)?.lookup_keys ?? []
+  const suggested = variantOf(provider, s)?.lookup_keys ?? []
   const moreFacts = (
     <>
       <LookupFacts source={s} suggested={suggested} me={me} done={done} />

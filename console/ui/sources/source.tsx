@@ -29,7 +29,7 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
   const source = useGet('/sources/{name}', { path: { name } }, 5000)
   const handlers = useGet('/handlers', {}, 60000)
   const s = source.data
-  const provider = useProvider(s?.provider)
+  const provider = useProvider(s)
   const [tested, setTested] = useState<Schemas['SourceTested']>()
   if (s === undefined) return <LoadingPage title={name} of={source} />
   const takers = handlers.data?.items.filter(h => subscribes(h, name)).map(h => h.name) ?? []

@@ -1,7 +1,7 @@
 // The result of the second set-up step: the source's URL, and what to know before the provider gets it.
 import type { JSX } from 'view'
 import type { Schemas } from '../api'
-import { Address, Warnings } from '../sources/provider'
+import { Address, variantOf, Warnings } from '../sources/provider'
 
 type Connected = Schemas['Connected']
 
@@ -11,9 +11,6 @@ interface Props {
   vendor: string
   connected: Connected | undefined // set if the source was just created together with its handler
 }
-
-const variantOf = (provider: Schemas['Provider'], source: Schemas['Source']) =>
-  provider.variants.find(v => v.name === source.variant)
 
 // decisionWarning is about the requests whose answer the provider acts on. The text of POST /connect adds the remedy.
 export function decisionWarning({ source, provider, connected }: Omit<Props, 'vendor'>): string | undefined {

@@ -39,29 +39,20 @@ export function SecretFields(p: {
           label={i === 0 ? first : labelOf(s)}
           hint={s.about + (s.required && canWait ? '. You can enter it later' : '')}
         >
-          <SecretField
-            name={'secret.' + s.name}
-            long={isLong(provider, variant.name)}
-            required={s.required && !canWait}
-          />
+          <SecretField name={'secret.' + s.name} long={isLong(variant)} required={s.required && !canWait} />
         </Field>
       ))}
     </ErrorsAt>
   )
 }
 
-// offeredVariants omits those that were replaced, except the default.
-export const offeredVariants = (provider: Provider): Array<Schemas['ProviderVariant']> =>
-  provider.variants.filter(v => v.replaced_by === undefined || v.name === provider.default)
-
 export const VariantField = (p: { provider: Provider; value: string; set: (name: string) => void }): JSX.Element => (
   <ErrorsAt field="variant" subject="The variant">
     <Field label="Variant" hint="the kind of webhook, and how inboxd verifies and orders it">
       <select value={p.value} onChange={e => p.set(e.currentTarget.value)}>
-        {offeredVariants(p.provider).map(v => (
+        {p.provider.variants.map(v => (
           <option key={v.name} value={v.name}>
             {v.name}
-            {v.replaced_by === undefined ? '' : ` (${v.replaced_by} is recommended)`}
           </option>
         ))}
       </select>

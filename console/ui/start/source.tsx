@@ -8,16 +8,10 @@ import { useGet } from '../lib/load'
 import { ErrorBox } from '../lib/page'
 import { link, navigate } from '../lib/router'
 import { Address, Vendor } from '../sources/provider'
-import { ConfigFields, FormatField, labelOf, offeredVariants, QueueFields, SecretFields, VariantField } from './fields'
+import { ConfigFields, FormatField, labelOf, QueueFields, SecretFields, VariantField } from './fields'
 
 // fetchedKinds lists the kinds of source from which inboxd fetches events itself.
 export const fetchedKinds = ['outbox', 'queue']
-
-// newest follows the variants that replace the named one.
-function newest(provider: Schemas['Provider'], name: string): string {
-  const next = provider.variants.find(v => v.name === name)?.replaced_by
-  return next === undefined ? name : newest(provider, next)
-}
 
 // parseSettings throws the error that the API would have for the field.
 function parseSettings(text: string): Record<string, unknown> {
@@ -40,7 +34,7 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
   const sources = useGet('/sources')
   const taken = sources.data?.items.map(s => s.name) ?? []
   const [typed, setTyped] = useState<string>()
-  const [variant, setVariant] = useState(newest(provider, provider.default ?? provider.variants[0]!.name))
+  const [variant, setVariant] = useState(provider.default ?? provider.variants[0]!.name)
   const [mock, setMock] = useState(false)
   const v = provider.variants.find(v => v.name === variant)!
   const usual = v.url_without?.includes(provider.name) ? provider.facts.category + 's' : provider.name
@@ -90,7 +84,7 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
 
   const config = mock ? [] : (v.config ?? [])
   const optional = config.filter(c => !c.required)
-  const hasVariants = offeredVariants(provider).length > 1
+  const hasVariants = provider.variants.length > 1
   const needsChoice = hasVariants && provider.default === undefined
   const foldsVariant = hasVariants && !needsChoice
   const folded = [...(foldsVariant ? [`Variant: ${variant}`] : []), ...optional.map(labelOf)]

@@ -28,7 +28,7 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
     async signal => (name === '' ? undefined : await call('get', '/sources/{name}', { path: { name }, signal })),
     name
   )
-  const provider = useProvider(source.data?.provider ?? chosen)
+  const provider = useProvider(source.data, chosen)
   const made = connected?.source ?? source.data // only the first has the path token
   const vendor = provider === undefined ? '' : provider.name === 'hmac' ? 'the sender' : provider.facts.vendor
   const own = provider !== undefined && fetchedKinds.includes(provider.name)

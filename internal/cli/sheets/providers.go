@@ -37,7 +37,7 @@ func (cmd *providersList) Run(c *cli.IO) error {
 	all := cli.List[*providers.Provider]{}
 	for _, name := range catalog.Names() {
 		provider, _ := catalog.Provider(name)
-		all.Items = append(all.Items, provider)
+		all.Items = append(all.Items, provider.Current())
 	}
 	if cmd.Markdown {
 		return writeProvidersPage(c.Out, catalog, all.Items)
@@ -54,7 +54,17 @@ func (cmd *providersList) Run(c *cli.IO) error {
 type providersShow struct {
 	gateway.CatalogSettings
 	cli.PrintFlags
-	Name string `arg:""`
+	Name    string  `arg:""`
+	Variant *string `placeholder:"V" help:"Also show the variant that a source has, to compare it with the current ones. Give '' if the source names none."`
+}
+
+// shown returns the provider with the variants to show.
+func (cmd *providersShow) shown(p *providers.Provider) (_ *providers.Provider, ok bool) {
+	if cmd.Variant == nil {
+		return p.Current(), true
+	}
+	_, exists := p.Variant(*cmd.Variant)
+	return p.CurrentWith(*cmd.Variant), exists || *cmd.Variant == ""
 }
 
 func (cmd *providersShow) Run(c *cli.IO) error {
@@ -68,23 +78,30 @@ func (cmd *providersShow) Run(c *cli.IO) error {
 			cmd.Name, cli.DidYouMean(cmd.Name, catalog.Names()))
 		return cli.ExitError(cli.ExitNotFound)
 	}
+	if p, ok = cmd.shown(p); !ok {
+		fmt.Fprintf(c.Err, "inboxd: %s has no variant %q; see inboxd providers show %[1]s\n", p.Name, *cmd.Variant)
+		return cli.ExitError(cli.ExitNotFound)
+	}
 	return cmd.Show(c, p, func(w io.Writer) {
 		fmt.Fprintf(w, "%s (%s)\n%s\n", p.Facts.Vendor, p.Name, p.About)
 		for _, v := range p.Variants {
 			name := v.Name
-			if name == p.Unnamed && name != "" {
-				name += ", used by older sources that specify no variant"
+			if name == p.Unnamed && v.ReplacedBy != "" {
+				name += ", of stored sources that name none"
 			}
-			if name == p.Default && name != "" {
+			if v.Name == p.Default && name != "" {
 				name += " (default)"
 			}
 			if v.ReplacedBy != "" {
-				name = cmp.Or(name, "without a name (default)") + "; new sources should use " + v.ReplacedBy
+				name = cmp.Or(name, "without a name") + "; replaced by " + v.ReplacedBy
 			}
 			if name != "" {
 				fmt.Fprintf(w, "\nVariant %s\n", name)
 			} else {
 				fmt.Fprintln(w)
+			}
+			if len(v.Alters) > 0 {
+				fmt.Fprintf(w, "  a change to %s alters\t%s\n", v.ReplacedBy, strings.Join(v.Alters, ", "))
 			}
 			for i, secret := range v.Secrets {
 				if i == 0 {
