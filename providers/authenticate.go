@@ -81,7 +81,7 @@ func (b *compiler) isUnsigned(c *requestState) bool { return len(b.unsigned) > 0
 
 // compile returns a function that finds the request's signatures and decodes them into c.candidates.
 func (s *signatureSpec) compile(b *compiler) func(*requestState) Reason {
-	decode := encodings[s.encoding].decode
+	decode := s.decoder()
 	lines := s.lines(b, s.in)
 	also := make([]func(*requestState) []string, len(s.also))
 	for i, p := range s.also {
@@ -184,6 +184,21 @@ func (s *signatureSpec) compile(b *compiler) func(*requestState) Reason {
 			return MalformedSignature
 		}
 		return ""
+	}
+}
+
+// decoder returns the function that decodes a signature. DoorDash reportedly may send user:password as it was typed in
+// its portal. No encoding has a colon, so a text fits only one of the two spellings.
+func (s *signatureSpec) decoder() func(*requestState, []byte, string) ([]byte, bool) {
+	decode := encodings[s.encoding].decode
+	if s.key != "userpass" {
+		return decode
+	}
+	return func(c *requestState, to []byte, text string) ([]byte, bool) {
+		if strings.Contains(text, ":") {
+			return append(to, text...), true
+		}
+		return decode(c, to, text)
 	}
 }
 
