@@ -206,6 +206,35 @@ func TestOtherSeparateMessagesNeedNoAPIVersion(t *testing.T) {
 	}
 }
 
+func TestAPIVersionsOfPaddle(t *testing.T) {
+	t.Parallel()
+	e := &stripeEvent{withDatabase: newWithDatabase(t, "paddle", "{}")}
+	e.set(t, "variant", "by-customer")
+	notifications := 0
+	send := func(versions ...string) {
+		for _, version := range versions {
+			notifications++
+			body := fmt.Sprintf(`{"event_id": "evt_1", "notification_id": "ntf_%d", "api_version": %q, "note": "a"}`,
+				notifications, version)
+			now := time.Now().Unix()
+			r := httptest.NewRequest(http.MethodPost, "/in/x", strings.NewReader(body))
+			r.Header.Set("Paddle-Signature", fmt.Sprintf("ts=%d;h1=%s", now, macOf(fmt.Sprintf("%d:%s", now, body))))
+			answer := httptest.NewRecorder()
+			e.router.ServeHTTP(answer, r)
+			if answer.Code != http.StatusOK {
+				t.Fatalf("version %s got %d %s, want 200", version, answer.Code, answer.Body)
+			}
+		}
+	}
+
+	send("1", "2", "1", "2")
+	e.want(t, "1:a 2:a", "")
+
+	e.erase(t)
+	send("1", "2")
+	e.want(t, "", "")
+}
+
 func TestAPIVersionsWithABusinessKeyAndOrder(t *testing.T) {
 	t.Parallel()
 	e := newStripeEvent(t, ofConnect+`, "biz_key": {"types": ["payment_intent.succeeded"]}`)

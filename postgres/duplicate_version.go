@@ -78,6 +78,13 @@ func (db *DB) isOncePerVersion(m *inbox.Message) bool {
 	return source != nil && apiversion.Selected(source.Provider, source.Settings) && !readEvent(m.Body).IsTest()
 }
 
+// isVersionOfEvent reports whether a different body under a message's id is the same event, and may be delivered.
+func (db *DB) isVersionOfEvent(m *inbox.Message) bool {
+	source := db.snapshot().SourceByID(m.SourceID)
+	isOfSheet := source != nil && m.OwnMessage && apiversion.OnlyVersionsDiffer(source.Provider)
+	return isOfSheet || db.isOncePerVersion(m)
+}
+
 // versionCopies returns the positions of the copies that need a new version.
 func (db *DB) versionCopies(batch []inbox.Message) (nos []int64) {
 	for i := range batch {
@@ -156,7 +163,7 @@ func (db *DB) ignoreVersionResends(
 	var nos []int64
 	for i, s := range stored {
 		switch m := &batch[i]; {
-		case !s.DifferentBody || !db.isOncePerVersion(m):
+		case !s.DifferentBody || !db.isVersionOfEvent(m):
 		case isCopy(m) && !s.DifferentQuery && s.OtherType == messagetype.Same:
 			stored[i].DifferentBody = false
 		default:

@@ -2,11 +2,9 @@ package providers_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -67,9 +65,6 @@ func TestAdvisedOrderingKeys(t *testing.T) {
 		{"revenuecat", `{"event": {"id": "e", "app_user_id": "now"}}`, "now"},
 		{"xendit", `{"data": {"id": "py", "reference_id": "order-1"}}`, "order-1"},
 		{"xendit", `{"id": "inv0", "external_id": "order-1", "status": "EXPIRED"}`, "order-1"},
-		{"paddle", `{"event_id": "e", "data": {"id": "ctm"}}`, "ctm"},
-		{"paddle", `{"event_id": "e", "data": {"id": "sub", "customer_id": "ctm"}}`, "ctm"},
-		{"paddle", `{"event_id": "e", "data": {"id": "txn", "customer_id": null}}`, "txn"},
 	} {
 		source, err := embedded(t).Mock(test.provider, "")
 		if err != nil {
@@ -82,32 +77,6 @@ func TestAdvisedOrderingKeys(t *testing.T) {
 		}
 		if got := itemOf(t, configure(t, source), test.body).OrderingKey; got != test.want {
 			t.Errorf("%s: the key of %s is %q, want %q", test.provider, test.body, got, test.want)
-		}
-	}
-}
-
-// Paddle's notes warn that the key which orders a customer makes its subscriptions one object.
-func TestPriceOfOrderingPaddlesCustomers(t *testing.T) {
-	t.Parallel()
-	p, _ := embedded(t).Provider("paddle")
-	byCustomer := story{Settings: map[string]any{"ordering_key": []string{"{json:data.customer_id}", "{json:data.id}"}}}
-	for name, test := range map[string]struct {
-		source   *inbox.Source
-		wantSame bool
-	}{
-		"the sheet's key":    {story{}.source(t, p, p.Default), false},
-		"the customer's key": {byCustomer.source(t, p, p.Default), true},
-	} {
-		const body = `{"event_id": "$id", "event_type": "$type", "data": {"id": %q, "customer_id": "ctm"}}`
-		first := messageOf(t, test.source, "subscription.updated", fmt.Sprintf(body, "sub_1"))
-		second := messageOf(t, test.source, "subscription.updated", fmt.Sprintf(body, "sub_2"))
-
-		object, _ := embedded(t).Objects(test.source)
-		if same := object(first) == object(second); same != test.wantSame {
-			t.Errorf("%s: two subscriptions have the objects %q and %q", name, object(first), object(second))
-		}
-		if embedded(t).OwnKey(test.source) != nil {
-			t.Errorf("%s: lateness and repairs don't compare messages by their ordering key", name)
 		}
 	}
 }

@@ -122,6 +122,39 @@ func TestSameID(t *testing.T) {
 		{
 			"paddle", "a replay", `{"notification_id": "$", "event_id": "evt_1", "data": {}}`, "ntf_1", "ntf_2", false,
 		},
+		{
+			"paddle", "another API version",
+			`{"notification_id": "ntf_$", "event_id": "evt_1", "data": {"field_$": 1}}`,
+			"1", "2", true,
+		},
+		{"chargebee", "another API version", `{"id": "ev_1", "api_version": "$", "content": {}}`, "v1", "v2", true},
+		{"none", "a door that opens again", `{"door": "$"}`, "open", "open", true},
+		{"none original", "a retry", `{"door": "$"}`, "open", "open", false},
+		{"token", "a door that opens again", `{"door": "$"}`, "open", "open", true},
+		{"token original", "a retry", `{"door": "$"}`, "open", "open", false},
+		{
+			"paystack", "two equal refunds",
+			`{"event": "refund.processed", "data": {"transaction_reference": "r", "amount": $}}`,
+			"5", "5", true,
+		},
+		{
+			"paystack", "a retry of a refund with an id",
+			`{"event": "refund.processed", "data": {"id": $}}`,
+			"5", "5", false,
+		},
+		{
+			"flutterwave v3-every-event", "a second cancellation",
+			`{"event": "subscription.cancelled", "data": {"status": "$"}}`,
+			"deactivated", "deactivated", true,
+		},
+		{"17track", "a second stop", `{"event": "TRACKING_STOPPED", "data": {"number": "$"}}`, "RR1", "RR1", true},
+		{"17track", "a retry", `{"event": "TRACKING_UPDATED", "data": {"number": "$"}}`, "RR1", "RR1", false},
+		{"kuaidi100 url-token-every-abort", "a second abort", `param={"status":"$"}`, "abort", "abort", true},
+		{"kuaidi100 url-token-every-abort", "a retry", `param={"status":"$"}`, "polling", "polling", false},
+		{"worldpay", "a retry of an Account Payout", `{"PaymentOutNotification": {"ubr": "$"}}`, "1", "1", false},
+		{"shopify webhooks-by-event", "two products of one action", `{"id": $}`, "1", "2", true},
+		{"shopify webhooks-by-resource", "two products of one action", `{"id": $}`, "1", "2", true},
+		{"shopify webhooks-by-resource", "a retry", `{"id": $}`, "1", "1", false},
 	} {
 		t.Run(tt.provider+"/"+tt.name, func(t *testing.T) {
 			provider, variant, _ := strings.Cut(tt.provider, " ")
@@ -149,29 +182,38 @@ func TestSameID(t *testing.T) {
 	}
 }
 
-// Recurly's XML for a new card contains only the account, so a second new card has the same body.
-func TestRecurlyXMLWithoutID(t *testing.T) {
-	source, err := embedded(t).Mock("recurly", "xml-keys")
-	if err != nil {
-		t.Fatal(err)
-	}
-	v := configure(t, source)
-	body := `<billing_info_updated_notification><account/></billing_info_updated_notification>`
-	r, err := v.Sign(providers.Draft{Now: now, Body: []byte(body)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.Header.Del("Recurly-Notification-Id")
-	var ids [2]string
-	for i := range ids {
-		items, err := v.Verify(r)
+// Without the vendor's id, two events may have the same body. Recurly's XML for a new card contains only the account.
+func TestRequestsWithoutTheirID(t *testing.T) {
+	for _, tt := range []struct{ provider, variant, header, body string }{
+		{
+			"recurly", "xml-keys", "Recurly-Notification-Id",
+			`<billing_info_updated_notification><account/></billing_info_updated_notification>`,
+		},
+		{"zuora", "", "Zuora-Notification-Id", `{"EventType": "PaymentDeclined"}`},
+		{"zuora", "header-by-account", "Zuora-Notification-Id", `{"EventType": "PaymentDeclined"}`},
+	} {
+		source, err := embedded(t).Mock(tt.provider, tt.variant)
 		if err != nil {
 			t.Fatal(err)
 		}
-		ids[i] = items[0].MessageID
-	}
-	if ids[0] == ids[1] {
-		t.Errorf("both notifications have the id %q, want two ids", ids[0])
+		v := configure(t, source)
+		r, err := v.Sign(providers.Draft{Now: now, Body: []byte(tt.body)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Header.Del(tt.header)
+
+		var ids [2]string
+		for i := range ids {
+			items, err := v.Verify(r)
+			if err != nil {
+				t.Fatal(err)
+			}
+			ids[i] = items[0].MessageID
+		}
+		if ids[0] == ids[1] {
+			t.Errorf("%s: both requests have the id %q, want two ids", tt.provider, ids[0])
+		}
 	}
 }
 

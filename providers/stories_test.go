@@ -60,13 +60,15 @@ func TestStories(t *testing.T) {
 				}
 				t.Run(s.Name, func(t *testing.T) {
 					messages := play(t, s.source(t, p, s.Variant), slices.Concat(s.Events, s.Unordered), 1)
-					tried[s.Variant] = append(tried[s.Variant], messages...)
 					checkOrder(t, p, s)
+
+					s.Variant = firstWithParentKey(p, s.Variant)
+					tried[s.Variant] = append(tried[s.Variant], messages...)
 					checkOnlyOrderChanges(t, p, s, newKeys)
 				})
 			}
 			for _, v := range p.Variants {
-				if v.ParentKey != "" {
+				if v.ParentKey != "" && firstWithParentKey(p, v.Name) == v.Name {
 					checkCovered(t, p, v, tried[v.Name])
 				}
 			}
@@ -94,6 +96,16 @@ func checkCovered(t *testing.T, p *providers.Provider, v providers.Variant, mess
 			t.Errorf("%s lacks the lookup key %s of %s", v.Name, key, former.Name)
 		}
 	}
+}
+
+// firstWithParentKey returns the variant from which the named one has inherited its parent key, or else that name.
+func firstWithParentKey(p *providers.Provider, name string) string {
+	v, _ := p.Variant(name)
+	former, ok := replaced(p, name)
+	if ok && v.ParentKey != "" && former.ParentKey == v.ParentKey {
+		return firstWithParentKey(p, former.Name)
+	}
+	return name
 }
 
 func replaced(p *providers.Provider, by string) (providers.Variant, bool) {

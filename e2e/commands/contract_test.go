@@ -118,7 +118,8 @@ func TestContractOfEveryOperation(t *testing.T) {
 			t.Errorf("a new handler's %s is %v, and openapi.yaml says %v", name, made[name], want)
 		}
 	}
-	made = rig.Read[map[string]any](t, w.Must(t, 201, "CreateSource", "/sources", `{"name": "plain", "provider": "none"}`))
+	made = rig.Read[map[string]any](t, w.Must(t, 201, "CreateSource", "/sources",
+		`{"name": "plain", "provider": "typeform", "secrets": ["a-secret-of-the-form"]}`))
 	for name, want := range w.Contract.Defaults("NewSource") {
 		if fmt.Sprint(made[name]) != fmt.Sprint(want) {
 			t.Errorf("a new source's %s is %v, and openapi.yaml says %v", name, made[name], want)

@@ -109,15 +109,14 @@ var sequences = map[string]sequence{
 	"payu": {updates: update{
 		Body: "mihpayid=401&status=$state&key=$config.merchant_key&txnid=order-1&amount=42.00&hash=$signature",
 	}.inStates("pending", "failure", "success")},
-	"payu europe":           {flags: "--variant europe --settings {}", story: "in Europe"},
-	"razorpay":              {},
-	"square":                {},
-	"sslcommerz":            {},
-	"stripe":                {changes: jsonFields(`"pending_webhooks": $attempt(2|1)`)},
-	"wechatpay":             {allSecrets: true, success: appAnswer{204, ""}, failure: appAnswer{500, `{"code":"FAIL"}`}},
-	"wechatpay without key": {unordered: "apiv3_key="},
-	"wise":                  {changes: jsonFields(`"sent_at": "2020-01-01T10:$attempt(00|01):00Z"`)}, // unconfirmed
-	"worldpay":              {},
+	"payu europe": {flags: "--variant europe --settings {}", story: "in Europe"},
+	"razorpay":    {},
+	"square":      {},
+	"sslcommerz":  {},
+	"stripe":      {changes: jsonFields(`"pending_webhooks": $attempt(2|1)`)},
+	"wechatpay":   {allSecrets: true, success: appAnswer{204, ""}, failure: appAnswer{500, `{"code":"FAIL"}`}},
+	"wise":        {changes: jsonFields(`"sent_at": "2020-01-01T10:$attempt(00|01):00Z"`)}, // unconfirmed
+	"worldpay":    {},
 	"worldpay wpg": { // Worldpay's plugin has the quotes
 		flags: "--variant wpg", story: "Payments Gateway", vendorTakes: `\[OK\]`, names: "[OK]",
 		success: appAnswer{200, `"[OK]"`}, failure: appAnswer{200, ""},
@@ -152,7 +151,6 @@ var sequences = map[string]sequence{
 			Headers: map[string]string{"Zuora-Notification-Id": "$id", "Zuora-Request-Id": "$attempt(a|b)$id"},
 			Body:    `{"EventType": "Payment$state", "EventDate": "$time", "AccountId": "acc1", "PaymentId": "pay1"}`,
 		}.inStates("Declined", "Processed", "RefundProcessed"),
-		unordered: anyOrder,
 	},
 
 	// Logistics.
@@ -162,7 +160,6 @@ var sequences = map[string]sequence{
 		updates: update{Payload: `{"mailNo": "LP1", "status": "$state"}`}.inStates("ACCEPT", "TRANSPORT", "SIGN"),
 		success: appAnswer{200, "<response><success>true</success></response>"},
 		failure: appAnswer{200, `{"success": false}`}, vendorTakes: `"success": ?"?true`, names: "success",
-		unordered: anyOrder,
 	},
 	"dhl":            {},
 	"doordash-drive": {},

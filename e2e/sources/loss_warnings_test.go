@@ -12,7 +12,6 @@ import (
 func TestSourceWarnsOfLosses(t *testing.T) {
 	t.Parallel()
 	i := rig.NewWorld(t).Start(t)
-	i.Expect(t, 0, "sources create alerts --provider none", "set message_id to {fresh}")
 	i.Expect(t, 0, "sources create woo --provider woocommerce --mock --rate-limit 2", "are kept nowhere")
 	i.Expect(t, 0, "sources change woo --no-enabled", "within its limits", "--refused-for source_disabled")
 	retries := strings.Fields("sources create pay --provider stripe --mock --rate-limit 2")

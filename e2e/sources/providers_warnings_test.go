@@ -37,12 +37,12 @@ func TestWarningsAndVariantsOfSources(t *testing.T) {
 	w := rig.NewWorld(t)
 	i := w.Start(t)
 	for _, out := range []string{
-		rig.Local(t, 0, "providers", "show", "paystack"),
-		i.Command(t, 0, "sources", "create", "pay", "--provider", "paystack", "--mock"),
+		rig.Local(t, 0, "providers", "show", "midtrans"),
+		i.Command(t, 0, "sources", "create", "pay", "--provider", "midtrans", "--mock"),
 		i.Command(t, 0, "sources", "get", "pay"),
 	} {
-		if !strings.Contains(out, "partial refunds") {
-			t.Errorf("no warning of partial refunds in:\n%s", out)
+		if !strings.Contains(out, "without a separator") {
+			t.Errorf("no warning of the signed fields in:\n%s", out)
 		}
 	}
 

@@ -8,8 +8,19 @@ facts:
   pitfalls:
     - The access key also gives access to the API.
     - Each push contains the whole history of a parcel.
-    - A parcel's second TRACKING_STOPPED counts as a duplicate, because it has no time.
   sources: [17TRACK's help centre, godely/aio17track]
+
+variants:
+  original: {}
+  every-stop:
+    replaces: original
+    advice: ["TRACKING_STOPPED has no id, so your app also gets each retry that 17TRACK sends of it."]
+    message_id:
+      # A parcel that is tracked again can stop again, with the same body.
+      - {text: "{fresh}", when: [{value: "{json:event}", equals: TRACKING_STOPPED}]}
+      - body:{sha256:body}
+default: every-stop
+unnamed: original
 
 secrets:
   secret: the account's access key, which API calls send as 17token

@@ -1,8 +1,8 @@
 name: auth0
 about: >-
   Enter a long random token here. Under Monitoring, Streams, create a Custom Webhook with the source's URL, the token
-  as Authorization Token, and the format JSON Array. Set items.split, so that each log entry is a message. For an event
-  stream, enter the token with Bearer and a space in front.
+  as Authorization Token, and the format JSON Array. For an event stream, enter the token with Bearer and a space in
+  front.
 facts:
   vendor: Auth0
   category: platform
@@ -10,8 +10,7 @@ facts:
   retries: for an unknown time, and pauses a stream that keeps failing (reported)
   pitfalls:
     - The format JSON Lines can't be split, and has no type.
-    - >-
-      Detail: Without items.split, a request is one message, regardless of its number of entries.
+    - A request may contain several log entries. With items.split, each is a separate message.
   sources: [auth0.com/docs, auth0.com/docs/events]
 
 secrets:

@@ -13,8 +13,6 @@ facts:
   pitfalls:
     - The token authenticates the sender, but not the body.
     - Use a custom header. Event Grid omits an Authorization header that it doesn't accept.
-    - >-
-      Detail: Two topics may have the same subjects. If several send to one source, set the suggested tenant key.
   sources: [learn.microsoft.com, cloudevents/spec]
 
 variants:

@@ -9,9 +9,7 @@ facts:
   timeout: 10s
   retries: up to twice after a server error or a timeout (reported)
   pitfalls:
-    - >-
-      Each Data Center server counts its own ids. If several send to one source, add ?server=NAME to the URL of each,
-      and set the suggested tenant key.
+    - Each Data Center server counts its own ids. If several send to one source, add ?server=NAME to the URL of each.
     - >-
       Detail: Without a secret Bitbucket doesn't sign, and all requests are refused.
   sources: [support.atlassian.com]

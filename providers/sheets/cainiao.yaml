@@ -6,12 +6,20 @@ facts:
   sure: partly
   pitfalls:
     - Requests of an app that is set to GBK are refused, because it signs other bytes.
-    - >-
-      A parcel's messages aren't ordered. The content differs for each msg_type, so they have no ordering key and no
-      event time. If all of yours name the waybill, set ordering_key to that field.
+    - The content differs for each msg_type. Messages without mailNo aren't ordered, and none has an event time.
     - >-
       Detail: Only the content is signed, not the message's type.
   sources: [Alibaba's help on LINK's error S02]
+
+variants:
+  original: {}
+  by-waybill:
+    replaces: original
+    ordering_key: "{payload:mailNo}"
+    # The content differs for each msg_type, so it may not be the parcel's whole state.
+    object: []
+default: by-waybill
+unnamed: original
 
 secrets:
   secret: the app's appSecret

@@ -16,7 +16,7 @@ facts:
     - Legacy partner webhooks (x-cashfree-signature) are refused. Choose version 2025-01-01.
     - >-
       Two merchants may use the same order references. If several send to one source, add ?merchant=NAME to the URL of
-      each, and set the suggested tenant key.
+      each.
     - A subscription's refund doesn't name the subscription, so it isn't ordered with the subscription or its payments.
     - >-
       Detail: Cashfree accepts only the status 200.

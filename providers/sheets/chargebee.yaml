@@ -10,25 +10,18 @@ facts:
   retries: Chargebee makes 7 attempts, 2 min to 2 days apart
   pitfalls:
     - Only the password authenticates the sender, so use https and don't reuse the password.
-    - >-
-      Two webhooks with different API versions send an event with one id and different bodies. A source delivers the
-      first copy and quarantines the other, so create a source for each version.
+    - Two webhooks with different API versions send an event with one id and different bodies. Your app gets both.
     - Events may arrive in any order. Compare the resource_version of the object.
     - >-
       A payment may be late after a change of its subscription, or the reverse. Use --late mark, because hold would
       park it.
+    - Each site has its own ids, such as invoice 1. If several send to one source, add ?site=NAME to the URL of each.
     - >-
-      Each site has its own ids, such as invoice 1. If several send to one source, add ?site=NAME to the URL of each,
-      and set the suggested tenant key.
-    - >-
-      Variant by-subscription also orders a subscription's orders (shipments) and entitlement events with its other
-      events. An order without a subscription is ordered with its customer.
+      A subscription is ordered with its invoices, payments, orders (shipments) and entitlement events. An order
+      without a subscription is ordered with its customer.
     - >-
       A customer's own events, quotes, unbilled charges, and invoices for several subscriptions aren't ordered with a
       subscription.
-    - >-
-      Detail: Variant objects also gives an ordering key to the events of invoices, credit notes, transactions, orders
-      and the catalog.
     - >-
       Detail: Some events have no ordering key, such as those of unbilled charges, entitlement overrides, tokens and
       ledgers.
@@ -104,7 +97,11 @@ variants:
       - "{json:content.transaction.customer_id}"
       - "{json:content.order.subscription_id}"
       - "{json:content.order.id}"
-default: by-subscription
+  every-version:
+    replaces: by-subscription
+    # Two webhooks with different API versions send an event under one id.
+    duplicate: {own_message: true}
+default: every-version
 unnamed: subscriptions
 
 secrets:

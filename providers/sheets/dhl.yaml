@@ -2,7 +2,7 @@ name: dhl
 about: >-
   Subscribe the source's URL to Shipment Tracking Unified Push. Under hook.authentication, set type
   ApiKeyAuthentication, header X-DHL-Hook-Token and a long random token, and enter the token here. For another header,
-  set signature.in. Variant basic uses a user and a password.
+  set signature.in. Variant basic-by-parcel uses a user and a password.
 setup: {url_as: each subscription's destination}
 facts:
   vendor: DHL
@@ -11,7 +11,9 @@ facts:
   timeout: 5s (eCommerce Americas)
   retries: after 1 h and once more after 6 h (eCommerce Americas)
   pitfalls:
-    - The body differs from one DHL division to the next.
+    - >-
+      The body differs from one DHL division to the next. Parcels of Unified Push and of eCommerce Americas have an
+      ordering key. Those of other APIs aren't ordered.
     - >-
       A new subscription reportedly first sends a message with the scope subscription.validate (type dhl-push). To
       activate it, a handler must send that message's header DHL-API-Hook-Secret to DHL's API. Operators can't see that
@@ -20,8 +22,8 @@ facts:
       It is unconfirmed whether subscription.validate and subscription.ready have your token. If they are refused, the
       subscription never becomes active. In that case, use the provider none, whose secret URL replaces the token.
     - >-
-      Detail: The type, the keys and the event time are those of the first element of shipments. A body without
-      shipments has no keys and no event time.
+      Detail: The type, the keys and the event time are those of the first element of shipments. A push of eCommerce
+      Americas has only an ordering key.
   sources: [developer.dhl.com]
 
 variants:
@@ -40,7 +42,25 @@ variants:
       in: header:Authorization
       prefix: "Basic "
       encoding: base64
-default: api-key-header
+  # eCommerce Americas sends one package in the format of its Tracking API. It is unconfirmed whether that is in a list.
+  header-by-parcel:
+    replaces: api-key-header
+    ordering_key:
+      - "{json:shipments[0].id}"
+      - "{json:packages[0].package.dhlPackageId}"
+      - "{json:packages[0].package.trackingId}"
+      - "{json:package.dhlPackageId}"
+      - "{json:package.trackingId}"
+  basic-by-parcel:
+    replaces: basic
+    ordering_key:
+      - "{json:shipments[0].id}"
+      - "{json:packages[0].package.dhlPackageId}"
+      - "{json:packages[0].package.trackingId}"
+      - "{json:package.dhlPackageId}"
+      - "{json:package.trackingId}"
+default: header-by-parcel
+unnamed: api-key-header
 
 settings: [signature.in]
 

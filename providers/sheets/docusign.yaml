@@ -9,7 +9,7 @@ facts:
   timeout: 100s (reported)
   retries: for 24 h with backoff, then reportedly for up to 15 days
   pitfalls:
-    - A body that includes documents can have many MB. Exclude the documents, or raise the body limit.
+    - A body that includes documents can have many MB. If it may exceed 25 MiB, exclude the documents.
     - >-
       Detail: Without a Connect key nothing is signed, and all requests are refused.
   sources: [garethx/webhook-skills, triggerdotdev/trigger.dev]
@@ -40,6 +40,8 @@ biz_key:
 event_time: {from: "{json:generatedDateTime}", unit: date}
 # The events for several recipients differ only in recipientId.
 duplicate: {own_message: true, without: ["json:retryCount"]}
+
+body_limit: 26214400
 
 sample:
   message_type: envelope-completed

@@ -1,8 +1,8 @@
 name: doordash-drive
 about: >-
-  In the developer portal, add the source's URL to the webhooks. Variant basic: choose a user and a long password
-  there, and enter both here. Variant bearer: enter the token. Variant classic, for Drive (classic): enter the whole
-  Authorization header value.
+  In the developer portal, add the source's URL to the webhooks. Choose a user and a long password there, and enter
+  both here. Variant bearer-by-delivery: enter the token. Variant as-typed-by-delivery: enter the whole Authorization
+  header value.
 facts:
   vendor: DoorDash Drive
   category: logistics
@@ -11,15 +11,12 @@ facts:
     DoorDash makes 3 attempts in total, and then drops the event. Check the API after an outage of a few minutes.
   pitfalls:
     - >-
-      DoorDash reportedly may send the portal's text without base64. If all requests are refused, use variant as-typed
-      and enter exactly that text.
+      An existing app gets the user and the password in base64. If it expects them as they were typed in the portal,
+      use variant as-typed-by-delivery.
     - The password doesn't protect the body. Fetch the delivery from the API before you move money.
+    - Two accounts may use the same delivery ids. If several send to one source, add ?account=NAME to the URL of each.
     - >-
-      Two accounts may use the same delivery ids. If several send to one source, add ?account=NAME to the URL of each,
-      and set the suggested tenant key.
-    - >-
-      Detail: Events of Drive (classic) get a type, keys and an event time only with the variant classic. Its fields
-      are those that existing integrations read.
+      Detail: The fields of Drive (classic) are those that existing integrations read.
   sources: [api-evangelist/doordash]
 
 variants:
@@ -52,7 +49,30 @@ variants:
       body: |-
         {"event_category": "$type",
          "delivery": {"id": 1001, "external_delivery_id": "D-$id", "status": "delivered", "updated_at": "$time"}}
-default: basic
+  # These also read the bodies of Drive (classic).
+  basic-by-delivery:
+    replaces: basic
+    message_type: ["{json:event_name}", "{json:event_category}"]
+    ordering_key: ["{json:external_delivery_id}", "{json:delivery.external_delivery_id}", "{json:delivery.id}"]
+    biz_key:
+      from: ["{json:external_delivery_id}", "{json:delivery.external_delivery_id}", "{json:delivery.id}"]
+    event_time: {from: ["{json:created_at}", "{json:delivery.updated_at}"], unit: date}
+  bearer-by-delivery:
+    replaces: bearer
+    message_type: ["{json:event_name}", "{json:event_category}"]
+    ordering_key: ["{json:external_delivery_id}", "{json:delivery.external_delivery_id}", "{json:delivery.id}"]
+    biz_key:
+      from: ["{json:external_delivery_id}", "{json:delivery.external_delivery_id}", "{json:delivery.id}"]
+    event_time: {from: ["{json:created_at}", "{json:delivery.updated_at}"], unit: date}
+  as-typed-by-delivery:
+    replaces: as-typed
+    message_type: ["{json:event_name}", "{json:event_category}"]
+    ordering_key: ["{json:external_delivery_id}", "{json:delivery.external_delivery_id}", "{json:delivery.id}"]
+    biz_key:
+      from: ["{json:external_delivery_id}", "{json:delivery.external_delivery_id}", "{json:delivery.id}"]
+    event_time: {from: ["{json:created_at}", "{json:delivery.updated_at}"], unit: date}
+default: basic-by-delivery
+unnamed: basic
 
 signature:
   scheme: token

@@ -1,7 +1,7 @@
 name: flutterwave
 about: >-
   Under Settings, Webhooks, set the source's URL and a long random secret hash, and enter the same hash here. Variant
-  v3-by-payment is for accounts that send the header verif-hash, v4-by-payment for flutterwave-signature.
+  v3-every-event is for accounts that send the header verif-hash, v4-by-payment for flutterwave-signature.
 facts:
   vendor: Flutterwave
   category: payment
@@ -10,7 +10,7 @@ facts:
   retries: only if that is enabled in the dashboard, with 3 attempts 30 min apart (reported)
   pitfalls:
     - In v3, the hash doesn't protect the body. Fetch the transaction from the API before you fulfil an order.
-    - Variants v3-by-payment and v4-by-payment order a charge's refunds with the charge.
+    - A charge is ordered with its refunds.
     - >-
       Chargebacks and cancelled subscriptions aren't ordered with their charges. Charges in the older flat format of v3
       have no ordering key, so their refunds may overtake them.
@@ -42,10 +42,6 @@ variants:
       # An older, flat format, which some accounts still get.
       - '{json:event\.type}'
       - {text: "refund[[.{json:status}]]", when: [{value: "{json:AmountRefunded}", present: true}]}
-    warnings:
-      - >-
-        subscription.cancelled has neither an id nor a time. A customer's second cancellation of a plan looks like a
-        retry of the first, and is dropped as a duplicate. Compare subscriptions with the API regularly.
     event_time: {from: ["{json:data.created_at}", "{json:createdAt}"], unit: date}
     sample:
       message_type: charge.completed
@@ -84,6 +80,14 @@ variants:
     parent_key:
       - {text: "{json:data.charge_id}", when: [{value: "{json:type}", equals: refund.completed}]}
     lookup_keys: ["{json:data.reference}", "{json:data.id}"]
+  v3-every-event:
+    replaces: v3-by-payment
+    advice: ["subscription.cancelled has no id, so your app also gets each retry that Flutterwave sends of it."]
+    message_id:
+      # A customer's second cancellation of a plan has the same body as the first.
+      - {text: "{fresh}", when: [{value: "{json:event}", equals: subscription.cancelled}]}
+      - "{json:event}:{json:data.id}:{json:data.status}"
+      - sha256:{sha256:body}
 
 secrets:
   secret: the secret hash of the webhook settings

@@ -15,8 +15,6 @@ facts:
     - A secret token is sent in plain form and doesn't protect the body.
     - Every unsuccessful response counts towards disabling the webhook, even for events that you don't need.
     - >-
-      Detail: Each GitLab instance counts its own ids. If several send to one source, set the suggested tenant key.
-    - >-
       Detail: To have the action in the message type, set message_type to
       ["{header:X-Gitlab-Event}.{json:object_attributes.action}", "{header:X-Gitlab-Event}"].
   sources: ["gitlab-org/gitlab !230944 and !231325", docs.gitlab.com, docs.gitlab.com/administration/system_hooks]

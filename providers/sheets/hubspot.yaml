@@ -1,8 +1,7 @@
 name: hubspot
 about: >-
   In the app's settings, set the source's URL as the webhooks' target, and enter the Client secret. inboxd must know
-  its public URL, because the URL is signed. Add --variant v3-events for a new source: it stores each of a request's up
-  to 100 events as a message, and detects resent events. Other variants need items.split for this.
+  its public URL, because the URL is signed. Each of a request's up to 100 events is a message.
 facts:
   vendor: HubSpot
   category: platform
@@ -10,39 +9,20 @@ facts:
   timeout: 5s
   retries: up to 10 times over 24 h
   pitfalls:
-    - Variants v1 and v2 are for apps whose requests have no X-HubSpot-Signature-v3. Their signatures don't expire.
     - >-
-      Detail: A retry has the attempt number in its body, so without items.split it is a new message.
+      Variants v1 and v2 are for apps whose requests have no X-HubSpot-Signature-v3. Their signatures don't expire.
+      With them, a whole request is one message, and so is each retry, unless the source has items.split.
     - >-
-      Detail: Generic subscriptions have one type for all objects, object.creation. Variant v3-events adds the
+      Detail: Generic subscriptions have one type for all objects, object.creation. The default variant adds the
       objectTypeId to the message type, as in object.creation.0-1 for a contact.
     - >-
       Detail: An eventId isn't unique by itself.
-    - >-
-      Detail: Each account counts its own ids, which inboxd reads only with items.split. If several send to one source,
-      set the suggested tenant key.
   sources:
     - HubSpot/hubspot-api-nodejs
     - developers.hubspot.com/docs/apps/developer-platform/build-apps/authentication/request-validation
     - developers.hubspot.com/changelog/public-beta-generic-webhook-subscriptions
 
 variants:
-  v3-events:
-    signature:
-      scheme: hmac
-      key: utf8
-      in: header:X-HubSpot-Signature-v3
-      encoding: base64
-    signed:
-      - "{method}{url:decoded}{body}{header:X-HubSpot-Request-Timestamp}"
-      - "{method}{url}{body}{header:X-HubSpot-Request-Timestamp}"
-    timestamp: {in: "header:X-HubSpot-Request-Timestamp", unit: ms, tolerance: 5m}
-    items:
-      split: true
-      message_type:
-        - text: "{json:subscriptionType}.{json:objectTypeId}"
-          when: [{value: "{json:subscriptionType}", matches: "object\\..*"}]
-        - "{json:subscriptionType}"
   v3:
     signature:
       scheme: hmac
@@ -54,11 +34,20 @@ variants:
       - "{method}{url:decoded}{body}{header:X-HubSpot-Request-Timestamp}"
       - "{method}{url}{body}{header:X-HubSpot-Request-Timestamp}"
     timestamp: {in: "header:X-HubSpot-Request-Timestamp", unit: ms, tolerance: 5m}
+  v3-events:
+    replaces: v3
+    items:
+      split: true
+      message_type:
+        - text: "{json:subscriptionType}.{json:objectTypeId}"
+          when: [{value: "{json:subscriptionType}", matches: "object\\..*"}]
+        - "{json:subscriptionType}"
   v2:
     signed: "{secret}{method}{url}{body}"
   v1:
     signed: "{secret}{body}"
-default: v3
+default: v3-events
+unnamed: v3
 
 secrets:
   secret: the Client secret of the app

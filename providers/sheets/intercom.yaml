@@ -11,9 +11,6 @@ facts:
   pitfalls:
     - >-
       Detail: The header has the same name as GitHub's, but uses SHA-1.
-    - >-
-      Detail: Two workspaces may have the same conversation ids. If several send to one source, set the suggested
-      tenant key.
   sources: [developers.intercom.com]
 
 secrets:

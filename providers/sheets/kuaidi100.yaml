@@ -1,7 +1,7 @@
 name: kuaidi100
 about: >-
   When you subscribe to a parcel, pass the source's URL as callbackurl, and one long random salt for all parcels. Enter
-  the salt here. Variant url-token uses ?token=… in the URL instead.
+  the salt here. Variant url-token-every-abort uses ?token=… in the URL instead.
 setup: {url_as: each parcel's callbackurl}
 facts:
   vendor: Kuaidi100
@@ -10,11 +10,10 @@ facts:
   retries: 3 times, about 35 min apart
   pitfalls:
     - Without a salt nothing is signed, and with an empty one the signature proves nothing.
-    - If your app makes a salt for each parcel, choose variant url-token. The app still gets each push's own sign.
-    - The status abort ends a subscription; some parcels have to be subscribed to again.
     - >-
-      A push has no id or time of its own, so a second abort with the same text is a duplicate and isn't delivered.
-      If a parcel stays silent after you have subscribed again, query it.
+      If your app makes a salt for each parcel, choose variant url-token-every-abort. The app still gets each push's
+      own sign.
+    - The status abort ends a subscription; some parcels have to be subscribed to again.
     - Each push contains the whole history of a parcel.
     - Subscribe with the schema json, which is the default. A push in XML gets no type, keys or event time.
     - >-
@@ -54,7 +53,21 @@ variants:
       content_type: application/x-www-form-urlencoded
       payload: '{"status": "$type", "message": "", "lastResult": {"data": []}}'
       body: param=$payload
-default: salt
+  salt-every-abort:
+    replaces: salt
+    advice: ["The status abort has no id, so your app also gets each retry that Kuaidi100 sends of it."]
+    message_id:
+      # A parcel that is subscribed to again can be aborted again, with the same text.
+      - {text: "{fresh}", when: [{value: "{payload:status}", equals: abort}]}
+      - body:{sha256:form:param}
+  url-token-every-abort:
+    replaces: url-token
+    advice: ["The status abort has no id, so your app also gets each retry that Kuaidi100 sends of it."]
+    message_id:
+      - {text: "{fresh}", when: [{value: "{payload:status}", equals: abort}]}
+      - body:{sha256:form:param}
+default: salt-every-abort
+unnamed: salt
 
 payload: {in: "form:param"}
 message_id: "body:{sha256:form:param}"

@@ -1,16 +1,14 @@
 name: mailgun
 about: >-
   Under Sending, Webhooks, add the source's URL for each kind of event. Enter the HTTP webhook signing key, not the API
-  key. The primary account's key also works for subaccounts. Use variant json-severity if bounces matter: the default
-  gives permanent and temporary failures the same type, failed. Variant legacy-form is for accounts that still send
-  forms.
+  key. The primary account's key also works for subaccounts. Failures have the types failed.permanent and
+  failed.temporary. Variant legacy-form is for accounts that still send forms.
 facts:
   vendor: Mailgun
   category: platform
   sure: verified
   retries: for 8 h, after 5, 10 and 15 min and 1, 2 and 4 h, but not after a 406
   pitfalls:
-    - Set timestamp.tolerance to 24h to limit how long a captured signature can be reused.
     - The EU region has its own keys.
     - >-
       Detail: Subaccounts have their own keys. Their events are signed a second time, as parent-signature, with the
@@ -20,11 +18,12 @@ facts:
   sources: [mailgun/mailgun-go, documentation.mailgun.com/docs/mailgun/user-manual/webhooks]
 
 variants:
-  json-severity:
-    # Failures are permanent or temporary.
-    message_type: "{json:event-data.event}[[.{json:event-data.severity}]]"
   json:
     message_type: "{json:event-data.event}"
+  json-severity:
+    replaces: json
+    # Failures are permanent or temporary.
+    message_type: "{json:event-data.event}[[.{json:event-data.severity}]]"
   legacy-form:
     signature:
       in: form:signature
@@ -40,7 +39,9 @@ variants:
     ping:
       content_type: application/x-www-form-urlencoded
       body: event=$type&timestamp=$unix&token=$id&signature=$signature
-default: json
+path_token: true
+default: json-severity
+unnamed: json
 
 secrets:
   secret: the HTTP webhook signing key

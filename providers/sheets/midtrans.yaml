@@ -18,9 +18,6 @@ facts:
     - >-
       Detail: The event time is the time of the settlement or of the transaction, not of the change. A notification
       that doesn't repeat settlement_time may be marked late.
-    - >-
-      Detail: Two merchants may use the same order references. If several send to one source, set the suggested tenant
-      key.
   sources:
     - docs.midtrans.com/reference/handle-notifications
     - docs.midtrans.com/reference/best-practices-to-handle-notification

@@ -2,7 +2,7 @@ name: mpesa
 about: >-
   Safaricom doesn't sign callbacks. Enter a long random token here. Give Daraja the source's URL with ?token=…
   appended, as CallBackURL, ResultURL, QueueTimeOutURL and ConfirmationURL. Variant unsigned accepts requests from
-  anyone, so it needs a path token (--new-path-token) or Safaricom's published addresses (--from).
+  anyone, so only its secret URL protects it.
 facts:
   vendor: M-Pesa (Safaricom Daraja)
   category: payment

@@ -1,12 +1,21 @@
 name: none
 about: >-
   Give the sender the source's URL. Nothing is verified, so anyone who knows the URL can send messages. Use this only
-  for tests, or behind a proxy that verifies requests. Unless the settings have a message_id, identical bodies become
-  one message.
+  for tests, or behind a proxy that verifies requests. Each request is a new message, even a retry, unless the settings
+  have a message_id such as {json:id}.
 facts:
   vendor: any sender that doesn't sign
   category: generic
   sure: verified
+
+variants:
+  original: {}
+  # Nothing tells a retry from a new event with the same body, such as a door that opens again.
+  every-request:
+    replaces: original
+    message_id: "{fresh}"
+default: every-request
+unnamed: original
 
 signature:
   scheme: none

@@ -10,31 +10,17 @@ facts:
   timeout: 5s
   retries: for 3 days, with 60 attempts, 20 of them in the first hour. The sandbox makes 3 within 15 minutes
   pitfalls:
-    - >-
-      A replay from the dashboard is a duplicate, except in variant notifications. Replay the message in inboxd
-      instead.
+    - A replay from the dashboard is a duplicate. Replay the message in inboxd instead.
     - Events may arrive in any order. Compare occurred_at.
     - >-
       A payment may be late after a change of its subscription, or the reverse. Use --late mark, because hold would
       park it.
     - >-
-      The transaction of a checkout isn't ordered with the subscription that it creates. Refunds and chargebacks are
-      ordered with the subscription, so they may overtake that first payment.
+      A customer is ordered with its addresses, subscriptions and renewals. The transaction of a checkout isn't ordered
+      with them. A subscription's refunds and chargebacks are, so they may overtake that first payment.
     - >-
-      Customers aren't ordered with their subscriptions, so after an outage subscription.created can reach your app
-      before customer.created. To order all events of a customer, let the source's deliveries finish, and then
-      use the settings {"ordering_key": ["{json:data.customer_id}", "{json:data.id}"]}.
-    - >-
-      With that key, inboxd takes all of a customer's events for those of one object. Don't use --latest-only, because
-      one subscription's update would discard another's. --late marks or parks an event after any newer one of the
-      customer. The repair of a broken order repeats all of the customer's newer events, including payments. A
-      checkout's transaction also changes its key when it gets its customer, so its first events may be overtaken.
-    - >-
-      Each destination has its own API version, but all get the same event_id. A source delivers only the first copy,
-      except in variant notifications. Create a source for each version.
-    - >-
-      Detail: Variant subscriptions orders renewals and adjustments with their subscription. The others order each
-      object by itself.
+      Each destination has its own API version, but all get the same event_id. Your app gets the event once in each
+      version.
   sources: [paddle-go-sdk, paddle-node-sdk, developer.paddle.com/webhooks]
   checked:
     date: 2026-12-26
@@ -59,13 +45,29 @@ variants:
       - text: "{json:data.transaction_id}"
         when: [{value: "{json:event_type}", matches: 'adjustment\..+'}]
       - "{json:data.id}"
-default: subscriptions
+  by-customer:
+    replaces: subscriptions
+    # A checkout's transaction gets its customer late. So it keeps its own key, and so do the refunds of a purchase.
+    parent_key:
+      - text: "{json:data.customer_id}"
+        when: [{value: "{json:event_type}", matches: '(subscription|address|business|payment_method)\..+'}]
+      - {text: "{json:data.customer_id}", when: [{value: "{json:data.origin}", matches: "subscription_.+"}]}
+      - text: "{json:data.customer_id}"
+        when:
+          - {value: "{json:event_type}", matches: 'adjustment\..+'}
+          - {value: "{json:data.subscription_id}", present: true}
+    lookup_keys:
+      - "{json:data.customer_id}"
+      - "{json:data.subscription_id}"
+      - "{json:data.transaction_id}"
+      - "{json:data.invoice_number}"
+      - "{json:data.id}"
+    # Two destinations with different API versions send an event under one id.
+    duplicate: {own_message: true}
+default: by-customer
 unnamed: notifications
 
 advice:
-  - >-
-    By default, customers aren't ordered with their subscriptions, so after an outage a subscription can reach your app
-    first. If the app needs the customer first, use the ordering key in the notes of: inboxd providers show paddle
   - >-
     If your app checks Paddle's address in X-Forwarded-For, let the source check it instead, as
     docs/existing-endpoint.md shows. Then send the app an address from its list:

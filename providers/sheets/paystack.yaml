@@ -11,7 +11,7 @@ facts:
     - Signatures change immediately when the API key is renewed, so enter the new key first.
     - >-
       Two merchants may use the same order references. If several send to one source, add ?merchant=NAME to the URL of
-      each, and set the suggested tenant key.
+      each.
     - >-
       A subscription's charges, refunds and disputes don't name the subscription, so they aren't ordered with it. Use
       its invoice events if the order matters.
@@ -21,19 +21,11 @@ facts:
     - >-
       Detail: Refunds, preauthorizations, subscription.disable and subscription.not_renew don't say when they happened,
       so they are never detected as late.
-    - >-
-      Detail: Variant original doesn't order invoices with their subscription, and gives refunds and payment requests
-      no ordering key. It quarantines a second failure of one preauthorization's capture or release.
   checked:
     date: 2026-12-26
     against:
       - PaystackOSS/doc-code-snippets of 2026-02-23, all 63 event samples of the documentation
   sources: [paystack.com/docs/payments/webhooks]
-warnings:
-  - >-
-    Refund events may have no id and no time. Two partial refunds of one payment with the same amount can then have
-    the same body, and the second is dropped as a duplicate. Don't add up refund events: ask the List Refunds API
-    for the transaction's refunds, and compare with it regularly.
 
 variants:
   original:
@@ -74,7 +66,17 @@ variants:
         - text: "{json:data.created_at}"
           when: [{value: "{json:event}", not_among: [subscription.disable, subscription.not_renew]}]
       unit: date
-default: by-resource
+  every-refund:
+    replaces: by-resource
+    advice: ["A refund's events may have no id, so your app also gets each retry that Paystack sends of those."]
+    message_id:
+      - text: "{json:event}:{json:data.id}"
+        when: [{value: "{json:event}", matches: 'charge\.success|transfer\..*'}]
+      # Two partial refunds of one payment with the same amount can have the same body.
+      - text: "{fresh}"
+        when: [{value: "{json:event}", matches: 'refund\..*'}, {value: "{json:data.id}", present: false}]
+      - sha256:{sha256:body}
+default: every-refund
 unnamed: original
 
 secrets:

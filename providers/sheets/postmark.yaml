@@ -10,7 +10,6 @@ facts:
   retries: 10 times over several hours for bounces and inbound mail, and 3 times for other events (reported)
   pitfalls:
     - The password or token doesn't protect the body.
-    - Inbound mail includes its attachments, so you may need to raise the source's body limit.
   sources: [postmarkapp.com/developer]
 
 variants:
@@ -51,6 +50,9 @@ ordering_key: "{json:MessageID}"
 # An event reports one delivery, open or click, not the state of the mail.
 object: []
 event_time: {from: ["{json:DeliveredAt}", "{json:BouncedAt}", "{json:ReceivedAt}", "{json:ChangedAt}"], unit: date}
+
+# Inbound mail has up to 35 MB of attachments, in base64.
+body_limit: 52428800
 
 sample:
   message_type: Delivery

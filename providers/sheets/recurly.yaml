@@ -11,9 +11,7 @@ facts:
   pitfalls:
     - A notification only reports that something changed. Fetch the current state from the API.
     - After the key has been renewed, requests are signed with both keys for 24 h.
-    - >-
-      Two sites may have the same account codes. If several send XML to one source, add ?site=NAME to the URL of each,
-      and set the suggested tenant key.
+    - Two sites may have the same account codes. If several send XML to one source, add ?site=NAME to the URL of each.
     - >-
       Detail: The notification's id is not signed. Anyone who has seen a request could resend it within 5 minutes under
       another id.

@@ -17,9 +17,7 @@ facts:
       original_transaction_id. So an expiration may arrive after the next purchase. To order by user, use the settings
       {"ordering_key": ["{json:event.original_app_user_id}", "{json:event.app_user_id}"]}. A subscription that is
       transferred to another user then changes its key.
-    - >-
-      Two projects may have the same user ids. If several send to one source, add ?project=NAME to the URL of each, and
-      set the suggested tenant key.
+    - Two projects may have the same user ids. If several send to one source, add ?project=NAME to the URL of each.
     - >-
       INVOICE_ISSUANCE, TEMPORARY_ENTITLEMENT_GRANT and VIRTUAL_CURRENCY_TRANSACTION name no original transaction. They
       have the user as their key, so they aren't ordered with the subscription.

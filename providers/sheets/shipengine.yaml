@@ -10,12 +10,7 @@ facts:
   pitfalls:
     - Events have no id, so two identical events become one message.
     - Older ShipStation events contain only a URL for the data. Fetch it only if it is on one of ShipStation's hosts.
-    - >-
-      Only a parcel's tracking events have an ordering key and an event time. Others, such as a finished batch of
-      labels, aren't ordered with them.
-    - >-
-      Freight tracking (FREIGHT_TRACK_EVENT_V2) has no tracking number, and isn't ordered. To order it, set ordering_key
-      to ["{json:data.tracking_number}", "{json:data.freight_shipment_id}"].
+    - Only tracking events have an ordering key. Others, such as a finished batch of labels, aren't ordered with them.
   sources: [docs.shipstation.com]
 path_token: true
 warnings:
@@ -23,6 +18,15 @@ warnings:
     ShipEngine signs the webhooks of all customers with the same key, and the signature doesn't identify the account.
     Any other customer can point a webhook at this URL, and it is accepted. Give the source a path token
     (--new-path-token), and let handlers act only on shipments that you know.
+
+variants:
+  original: {}
+  by-shipment:
+    replaces: original
+    # Freight has no tracking number.
+    ordering_key: ["{json:data.tracking_number}", "{json:data.freight_shipment_id}"]
+default: by-shipment
+unnamed: original
 
 secrets:
   jwks: usually not needed; ShipEngine's key set, if inboxd can't reach api.shipengine.com

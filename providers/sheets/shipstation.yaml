@@ -2,7 +2,7 @@ name: shipstation
 about: >-
   Add a webhook with the source's URL in ShipStation's settings or API. There is no secret: inboxd fetches the keys. If
   your webhooks are still unsigned, use variant url-token: enter a long random token here, and append ?token=… to the
-  URL. Variant unsigned accepts requests from anyone, so it needs a path token (--new-path-token).
+  URL. Variant unsigned accepts requests from anyone, so only its secret URL protects it.
 facts:
   vendor: ShipStation
   category: logistics

@@ -25,7 +25,7 @@ facts:
       Leave app/uninstalled out when you replay delivered events, with --expression 'message_type != "app/uninstalled"'.
       If the shop has installed your app again, the app would delete its new session. The repair of a broken order can
       also send that event, after a replay of shop/update, so read its --dry-run first.
-    - The variants that begin with deliveries- deliver an event twice if two subscriptions report it.
+    - Your app gets an event twice if two subscriptions report it.
     - >-
       Variant deliveries-by-order orders an order's edits, transactions, fulfillments, refunds and disputes with it, and
       billing attempts with their subscription contract. Returns, fulfillment orders, draft orders and checkouts aren't
@@ -43,26 +43,16 @@ facts:
       message has an ordering key.
     - >-
       An Event of over 5 MB reportedly has only a payload_url, which expires. Your app may then be unable to use a late
-      retry or a replay. Variant events-by-object accepts 5 MiB, unless the source has its own --body-limit. connect has
-      given 4 MiB to sources with events-by-resource, so raise that when you change the variant.
+      retry or a replay.
     - >-
       Detail: Variant events-by-object has ordering keys for the topics Article, Blog, Collection, Company, Customer,
       FulfillmentOrder, InventoryItem, InventoryShipment, InventoryTransfer, Location, MetafieldDefinition, Metaobject,
       MetaobjectDefinition, Order, Page, Product, Refund and Return. The list is reported.
     - >-
-      Detail: Variant deliveries-by-parcel is deliveries-by-resource, except that it orders fulfillment_events/* with
-      their fulfillment, and inventory_shipments/update_tracking with its shipment.
+      Detail: The event time is the header Triggered-At, which isn't signed either.
     - >-
-      Detail: The variants that end in -by-resource take the event time from the header Triggered-At, which isn't
-      signed either. The others read the body's id and updated_at, which most topics lack.
-    - >-
-      Detail: Variant events-by-resource has ordering keys only for the topics Product, Customer, Collection and Order.
-      A change to events-by-object keeps those keys, and all ids and types.
-    - >-
-      Detail: Variant deliveries-by-resource recognizes a repeat by X-Shopify-Webhook-Id, as Shopify advises.
-    - >-
-      Detail: All deliveries of one action have the same X-Shopify-Event-Id. The default variant, webhooks-by-resource,
-      keeps the first of each topic, and quarantines another body.
+      Detail: All deliveries of one action have the same X-Shopify-Event-Id. So a repeat is recognized by
+      X-Shopify-Webhook-Id, as Shopify advises.
   sources:
     - Shopify/shopify-app-js
     - Shopify/shopify-api-ruby
@@ -81,6 +71,8 @@ variants:
     message_id:
       - {text: "{header:X-Shopify-Event-Id}", apart: "{header:X-Shopify-Topic}"}
       - "{header:X-Shopify-Webhook-Id}"
+    # One action may change several objects of a topic.
+    duplicate: {own_message: true}
     message_type: "{header:X-Shopify-Topic}"
     sample:
       headers:
@@ -140,6 +132,7 @@ variants:
     replaces: webhooks-by-resource
     # The deliveries of one action share their event id, even if they are about different objects.
     message_id: "{header:X-Shopify-Webhook-Id}"
+    duplicate: {own_message: false}
     sample:
       headers:
         X-Shopify-Topic: $type

@@ -14,9 +14,6 @@ facts:
       amount.
     - A payment with risk_level 1 is valid but may be fraudulent. Consider holding it.
     - The store password also gives access to the API.
-    - >-
-      Detail: Two merchants may use the same order references. If several send to one source, set the suggested tenant
-      key.
   sources:
     - sslcommerz/SSLCommerz-Laravel
     - support.sslwireless.com, Hash validation

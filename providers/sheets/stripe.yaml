@@ -34,17 +34,11 @@ facts:
     - >-
       Checkout redirects as soon as inboxd has answered checkout.session.completed, so the success page can load before
       your app has the event. Let that page fetch the session from Stripe.
-    - >-
-      Two endpoints with different API versions send an event under one id. To deliver it once in each version, inboxd
-      connect stores the settings {"duplicate": {"own_message": true, "without": ["json:pending_webhooks"]}}. Keep them
-      when you add others.
+    - Two endpoints with different API versions send an event under one id. Your app gets it once in each version.
     - >-
       Detail: Stripe's CLI has a secret of its own.
     - >-
       Detail: A secret that was copied with white space around it would never match, so inboxd trims it.
-    - >-
-      Detail: Two connected accounts may give a coupon, product or plan the same id. If several send to one source, set
-      the suggested tenant key.
     - >-
       Detail: Variant thin differs from the default only in its test events.
   sources: [stripe-go webhook package, docs.stripe.com/webhooks]

@@ -12,9 +12,7 @@ facts:
   retries: none for Database Webhooks, so compare with the table regularly. Auth Hooks get up to 3 attempts (reported)
   pitfalls:
     - Behind inboxd, an Auth Hook allows every login.
-    - >-
-      Each project counts its own rows. If several send to one source, add ?project=NAME to the URL of each, and set the
-      suggested tenant key.
+    - Each project counts its own rows. If several send to one source, add ?project=NAME to the URL of each.
   sources: [supabase.com/docs]
 
 variants:

@@ -1,11 +1,21 @@
 name: token
 about: >-
   Give the sender the source's URL, and enter the token that it sends in the header X-Api-Key. For another header, use
-  settings such as {"signature": {"in": "header:X-Token"}}.
+  settings such as {"signature": {"in": "header:X-Token"}}. Each request is a new message, even a retry, unless the
+  settings have a message_id such as {json:id}.
 facts:
   vendor: any sender with a fixed token
   category: generic
   sure: verified
+
+variants:
+  original: {}
+  # Nothing tells a retry from a new event with the same body, such as a door that opens again.
+  every-request:
+    replaces: original
+    message_id: "{fresh}"
+default: every-request
+unnamed: original
 
 secrets:
   token: the whole value of the header

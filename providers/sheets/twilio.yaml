@@ -2,8 +2,7 @@ name: twilio
 about: >-
   Enter the account's Auth Token, and give Twilio the source's URL wherever a number, service or request needs one.
   inboxd must know its public URL, because the URL is signed. Variant body-sha256 is for JSON, as Event Streams sends
-  it. Use variant form-events for conferences, conversations or recordings: variant form gives all of them the type
-  twilio-callback.
+  it.
 facts:
   vendor: Twilio
   category: platform
@@ -18,7 +17,15 @@ facts:
   sources: [twilio/twilio-go, twilio/twilio-node, twilio.com/docs]
 
 variants:
+  form:
+    message_type: ["{form:MessageStatus}", "{form:SmsStatus}", "{form:CallStatus}", twilio-callback]
+    biz_key: {from: ["{form:MessageSid}", "{form:CallSid}/{form:SequenceNumber}"]}
+    warnings:
+      - >-
+        Twilio signs a form's names and values without separators, so a replayed request can move the boundary between
+        two fields. Check with the API before you act on an important status.
   form-events:
+    replaces: form
     message_type:
       - "{form:MessageStatus}"
       - "{form:SmsStatus}"
@@ -27,18 +34,6 @@ variants:
       - "{form:EventType}"
       - recording-{form:RecordingStatus}
       - twilio-callback
-    biz_key: {from: ["{form:MessageSid}", "{form:CallSid}/{form:SequenceNumber}"]}
-    warnings:
-      - >-
-        Twilio signs a form's names and values without separators, so a replayed request can move the boundary between
-        two fields. Check with the API before you act on an important status.
-  form:
-    message_type: ["{form:MessageStatus}", "{form:SmsStatus}", "{form:CallStatus}", twilio-callback]
-    biz_key: {from: ["{form:MessageSid}", "{form:CallSid}/{form:SequenceNumber}"]}
-    warnings:
-      - >-
-        Twilio signs a form's names and values without separators, so a replayed request can move the boundary between
-        two fields. Check with the API before you act on an important status.
   body-sha256:
     # Only the URL is signed. It contains the body's hash.
     signed: ["{url:without_port}", "{url:with_port}"]
@@ -66,7 +61,8 @@ variants:
       headers: {}
       query: {bodySHA256: $sha256}
       body: '[{"specversion":"1.0","type":"$type","source":"inboxd","id":"$id","time":"$time","data":{}}]'
-default: form
+default: form-events
+unnamed: form
 
 secrets:
   secret:

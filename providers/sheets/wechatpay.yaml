@@ -1,9 +1,8 @@
 name: wechatpay
 about: >-
   Pass the source's URL as each payment's notify_url (API v3). Enter WeChat Pay's public key with its id in front
-  (PUB_KEY_ID_… and the PEM), or its platform certificate, or both during a migration. Enter the APIv3 key as a
-  second secret, in the form apiv3_key=KEY. Without it, inboxd can't decrypt messages, so they aren't ordered and have
-  no business or lookup keys.
+  (PUB_KEY_ID_… and the PEM), or its platform certificate, or both during a migration. Enter the APIv3 key as a second
+  secret, in the form apiv3_key=KEY.
 facts:
   vendor: WeChat Pay (微信支付)
   category: payment
@@ -22,12 +21,6 @@ facts:
     - >-
       A payment is ordered with its refunds. Complaints aren't ordered with their payment, and neither are the refunds
       of a combined payment.
-    - >-
-      Detail: Variant original gives only payments, refunds and profit sharing an ordering key. All ordering keys need
-      the APIv3 key.
-    - >-
-      Detail: Two merchants may use the same order references. If several send to one source, set the suggested tenant
-      key.
     - >-
       Detail: A service provider's tenant key is {opened:sub_mchid}.
   sources: [wechatpay-apiv3/wechatpay-go, pay.weixin.qq.com, wechatpay-apiv3/wechatpay-java]
@@ -55,7 +48,7 @@ unnamed: original
 
 secrets:
   public_keys_pem: WeChat Pay's public key, "PUB_KEY_ID_…" and its PEM, or a platform certificate
-  apiv3_key: the APIv3 key of the merchant, 32 characters; without it, messages aren't decrypted or ordered
+  apiv3_key: the APIv3 key of the merchant, 32 characters, with which inboxd decrypts and orders messages
 setup: {url_as: each payment's notify_url, order_needs: apiv3_key}
 
 signature:

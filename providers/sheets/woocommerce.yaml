@@ -17,8 +17,6 @@ facts:
     - >-
       A refund is an order.updated, so it is ordered with its order. A subscription's orders aren't ordered with it,
       because not all their events name it. Topics that begin with action. have no ordering key.
-    - >-
-      Detail: Each shop counts its own ids. If several shops send to one source, set the suggested tenant key.
   sources: [woocommerce/woocommerce, woocommerce/woocommerce-rest-api-docs]
 
 secrets:

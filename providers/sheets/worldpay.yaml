@@ -3,8 +3,8 @@ about: >-
   Variant access is for Access Worldpay and Hosted Payment Pages. Ask your Implementation Manager to add the source's
   URL and enable the Event-Signature header, and enter the shared secret. Variant wpg is for the unsigned XML
   notifications of the Payments Gateway (Corporate Gateway). In the Merchant Admin Interface, under Integration,
-  Merchant Channel, enter the URL with http, xml, POST and the response [OK]. It accepts requests from anyone, so it
-  needs a path token (--new-path-token) or Worldpay's addresses (--from).
+  Merchant Channel, enter the URL with http, xml, POST and the response [OK]. It accepts requests from anyone, so only
+  its secret URL protects it.
 facts:
   vendor: Worldpay
   category: payment
@@ -12,16 +12,18 @@ facts:
   timeout: 10s (access)
   retries: for a week, with backoff up to 2 h (access). A failing event can delay or lose later ones
   pitfalls:
-    - Identical wpg notifications become one message, so give each capture and refund its own reference.
+    - >-
+      Webhooks of Account Payouts have no type or keys. They need a special answer that inboxd doesn't give, so
+      Worldpay repeats them. Your app gets each once.
     - >-
       Two merchants may use the same order references. If several send to one source, add ?merchant=NAME to the URL of
-      each, and set the suggested tenant key.
+      each.
     - >-
       Detail: Access Worldpay signs events only if you ask for it. Unsigned events are refused.
     - >-
       Detail: eventTimestamp has no zone. It is read as UTC.
     - >-
-      Detail: Order notifications (wpg) have no event time, so they are never detected as late.
+      Detail: Notifications of the Payments Gateway have no event time, so they are never detected as late.
   sources:
     - docs.worldpay.com/access/products/events
     - docs.worldpay.com/access/products/account-payouts/hmac-signature
@@ -42,7 +44,8 @@ variants:
       pairs: {between: ",", within: /SHA256/, name: "*"}
       encoding: hex
     signed: "{body}"
-    message_id: "{json:eventId}"
+    # Webhooks of Account Payouts have no eventId.
+    message_id: ["{json:eventId}", "body:{sha256:body}"]
     # Both a payment and a payout can be refused.
     message_type:
       - "{json:eventDetails.classification}.{json:eventDetails.type}"
@@ -50,10 +53,6 @@ variants:
       # Of the two documented forms of this event, one has eventType and the other names no type.
       - "{json:eventType}"
       - {text: tokenCreated, when: [{value: "{json:eventDetails.tokenCreatedAt}", present: true}]}
-    warnings:
-      - >-
-        Webhooks of Account Payouts are not supported. They have no eventId and need a special response, so they are
-        refused. Give Worldpay another URL for them. Events of payments, card payouts, chargebacks and tokens work.
     ordering_key: "{json:eventDetails.transactionReference}"
     biz_key:
       from:

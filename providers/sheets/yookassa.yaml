@@ -1,7 +1,7 @@
 name: yookassa
 about: >-
   YooKassa signs nothing. Enter a long random token here. Under Integration, HTTP notifications, set the source's URL
-  with ?token=… appended. Variant plain accepts requests from anyone, so restrict it to YooKassa's networks.
+  with ?token=… appended. Variant plain accepts requests from anyone, so only its secret URL protects it.
 facts:
   vendor: YooKassa (ЮKassa)
   category: payment

@@ -17,8 +17,6 @@ facts:
     - >-
       Detail: You write the body that a trigger or automation sends. Include the ticket's id and its update time, so
       that handlers can distinguish events.
-    - >-
-      Detail: Each account counts its own tickets. If several send to one source, set the suggested tenant key.
   sources: [developer.zendesk.com]
 
 # In the body of a trigger, id may be the ticket's.

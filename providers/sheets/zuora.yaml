@@ -1,8 +1,8 @@
 name: zuora
 about: >-
   Under Events & Notifications, create a callout template with the source's URL, POST, basic authentication and a long
-  random password. Enter user:password here. Add EventType, an id and a date to the body as merge fields, or specify
-  the type's place in the settings. Variant header reads a token from X-Callout-Token instead.
+  random password. Enter user:password here. Add the merge fields EventType, EventDate and AccountId to the body, or
+  specify their places in the settings. Variant header-by-account reads a token from X-Callout-Token instead.
 facts:
   vendor: Zuora
   category: subscription
@@ -12,11 +12,9 @@ facts:
     as the callout settings say, but only after a network error, 403, 408, 429 or 5xx, so not after a wrong password or
     token. Resend from the callout history, and compare with the API regularly.
   pitfalls:
-    - Without the header Zuora-Notification-Id, two callouts with the same body become one message.
+    - Without the header Zuora-Notification-Id, each retry is a new message.
     - Check with the API before you act on a callout.
-    - >-
-      Callouts aren't ordered, because the template determines their fields. Add the account's id to each template, and
-      set it as ordering_key in the settings.
+    - An account's callouts keep their order. Those whose template lacks AccountId aren't ordered.
     - >-
       If your tenant lets Zuora read success in the answer, your app may report a failure with 200. To retry those
       events, connect with the settings {"answer": {"failed": [{"value": "{json:success}", "equals": "false"}],
@@ -43,7 +41,17 @@ variants:
     signature:
       scheme: token
       in: header:X-Callout-Token
-default: basic
+  # Two callouts may have the same body.
+  basic-by-account:
+    replaces: basic
+    message_id: ["{header:Zuora-Notification-Id}", "{fresh}"]
+    ordering_key: "{json:AccountId}"
+  header-by-account:
+    replaces: header
+    message_id: ["{header:Zuora-Notification-Id}", "{fresh}"]
+    ordering_key: "{json:AccountId}"
+default: basic-by-account
+unnamed: basic
 
 # The template determines a callout's content.
 settings: [message_id, message_type, event_time, sample]
@@ -51,6 +59,8 @@ settings: [message_id, message_type, event_time, sample]
 # Zuora-Notification-Id is the same for all attempts. Zuora-Request-Id changes with each attempt.
 message_id: ["{header:Zuora-Notification-Id}", "sha256:{sha256:body}"]
 message_type: "{json:EventType}"
+# The key is an account, and a callout is about one of its payments or invoices.
+object: []
 lookup_keys: ["{json:AccountId}", "{json:PaymentId}"]
 event_time: {from: "{json:EventDate}", unit: date}
 

@@ -25,7 +25,6 @@ func planOf(t *testing.T, provider, variant string) *connect.Plan {
 func TestWarningsNameWhatAnAppMayNeed(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct{ provider, variant, want string }{
-		{"paddle", "", "aren't ordered with their subscriptions"},
 		{"paddle", "", "X-Forwarded-For"},
 		{"yookassa", "", "X-Forwarded-For"},
 		{"yookassa", "plain", "inboxd handlers change app --credentials-file -"},

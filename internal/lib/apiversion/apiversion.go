@@ -28,6 +28,10 @@ func Selected(provider string, settings []byte) bool {
 		reflect.DeepEqual(own["duplicate"], want)
 }
 
+// OnlyVersionsDiffer reports whether all bodies under one id are the same event of the provider, in several API
+// versions. Its sheet delivers each body, but none is news after an erasure.
+func OnlyVersionsDiffer(provider string) bool { return provider == "paddle" || provider == "chargebee" }
+
 // Event is what the rule reads of a body.
 type Event struct {
 	ID      string `json:"id"`

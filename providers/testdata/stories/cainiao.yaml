@@ -2,10 +2,14 @@
 # unconfirmed.
 
 - name: a parcel is scanned twice
-  unordered:
+  events:
     - type: TMS_TRACK
       payload: |-
         {"mailNo": "LP$n", "status": "ACCEPT", "time": "$beijing"}
     - type: TMS_TRACK
       payload: |-
         {"mailNo": "LP$n", "status": "SIGN", "time": "$beijing"}
+  unordered:
+    - type: TMS_TRACK
+      payload: |-
+        {"status": "SIGN", "time": "$beijing"}

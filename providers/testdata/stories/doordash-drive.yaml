@@ -18,7 +18,6 @@
         {"event_name": "$type", "created_at": "$time", "external_delivery_id": "D-$n", "dasher_id": 7}
 
 - name: a classic delivery is dropped off and refunded
-  variant: classic
   events:
     - type: delivery_created
       body: |-

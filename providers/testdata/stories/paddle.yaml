@@ -70,3 +70,29 @@
       body: |-
         {"event_id": "evt_$id", "event_type": "$type", "occurred_at": "$time", "data": {"id": "adj_br$n",
          "action": "refund", "transaction_id": "txn_b$n", "subscription_id": "sub_$n", "customer_id": "ctm_$n"}}
+
+- name: a customer is created, and gets two subscriptions
+  events:
+    - type: customer.created
+      body: |-
+        {"event_id": "evt_$id", "event_type": "$type", "occurred_at": "$time", "data": {"id": "ctm_$n"}}
+    - type: subscription.created
+      body: |-
+        {"event_id": "evt_$id", "event_type": "$type", "occurred_at": "$time", "data": {"id": "sub_a$n",
+         "customer_id": "ctm_$n"}}
+    - type: subscription.created
+      body: |-
+        {"event_id": "evt_$id", "event_type": "$type", "occurred_at": "$time", "data": {"id": "sub_b$n",
+         "customer_id": "ctm_$n"}}
+    - type: address.created
+      body: |-
+        {"event_id": "evt_$id", "event_type": "$type", "occurred_at": "$time", "data": {"id": "add_$n",
+         "customer_id": "ctm_$n"}}
+    - type: business.updated
+      body: |-
+        {"event_id": "evt_$id", "event_type": "$type", "occurred_at": "$time", "data": {"id": "biz_$n",
+         "customer_id": "ctm_$n"}}
+    - type: payment_method.saved
+      body: |-
+        {"event_id": "evt_$id", "event_type": "$type", "occurred_at": "$time", "data": {"id": "paymtd_$n",
+         "customer_id": "ctm_$n"}}

@@ -29,3 +29,12 @@
     - type: BATCH_PROCESSED_V2
       body: |-
         {"resource_type": "$type", "resource_url": "https://api.shipstation.com/v2/batches/se-7"}
+
+- name: freight is moved and delivered
+  events:
+    - type: FREIGHT_TRACK_EVENT_V2
+      body: |-
+        {"resource_type": "$type", "data": {"freight_shipment_id": "se-$n", "status_code": "IT"}}
+    - type: FREIGHT_TRACK_EVENT_V2
+      body: |-
+        {"resource_type": "$type", "data": {"freight_shipment_id": "se-$n", "status_code": "DE"}}
