@@ -46,7 +46,7 @@ func (s *server) ExportConfiguration(
 		if err := checkReadable(inbox.KindSource, source.Name, source.Credentials); err != nil {
 			return nil, err
 		}
-		export.Sources = append(export.Sources, toJSON(s.sourceEntry(source, maskSecret).without(sourceDefaults())))
+		export.Sources = append(export.Sources, toJSON(s.exportedSource(source)))
 	}
 	for _, h := range handlers {
 		if !scope(ctx).Handler(h.Name) {
@@ -158,10 +158,8 @@ func handlerDefaults() entry { return settingsEntry(inbox.HandlerSettings(newHan
 // sourceEntry describes a source, with each secret as mask returns it.
 func (s *server) sourceEntry(source *inbox.Source, mask func(inbox.Secret) string) entry {
 	named := *source
-	named.Queue = kafkagroup.Named(source.Queue) // a new source needs a group
-	if s.defaultVariant(source.Provider) != "" { // a new source without a variant may get another one
-		named.Variant = cmp.Or(source.Variant, s.variantOf(source).Name)
-	}
+	named.Queue = kafkagroup.Named(source.Queue)                     // a new source needs a group
+	named.Variant = cmp.Or(source.Variant, s.variantOf(source).Name) // a new source without one may get another
 	e := append(entry{{"name", toJSON(source.Name)}}, settingsEntry(inbox.SourceSettings(&named))...)
 	if secrets := maskSecrets(source.SecretInfo, mask); len(secrets) > 0 {
 		e.add("secrets", secrets)

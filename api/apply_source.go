@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 )
@@ -87,6 +88,12 @@ func (a *applier) createSource(ctx context.Context, entry *NewSource) (err error
 	if in.Access, err = accessChange(in.Access, &inbox.Source{}); err != nil {
 		return err
 	}
+	if given := or(entry.Access, Access{}); given.PathToken != nil && *given.PathToken == "" {
+		// It asks for an open URL, but accessChange has seen no change in it.
+		access := or(in.Access, Access{})
+		access.PathToken = given.PathToken
+		in.Access = &access
+	}
 	if in.Credentials, err = credentialsChange(in.Credentials, nil); err != nil {
 		return err
 	}
@@ -125,7 +132,7 @@ func (a *applier) wantedSource(path string, stored *inbox.Source, in *NewSource)
 		wanted.Queue = stored.Queue
 	}
 	sameProvider := wanted.Provider == stored.Provider
-	if sameProvider && wanted.Variant == "" && (stored.Variant == "" || a.api.isFormerDefault(stored)) {
+	if sameProvider && wanted.Variant == "" {
 		wanted.Variant = stored.Variant // today's default would change the source's message ids
 	} else {
 		a.api.setDefaultVariant(wanted)
@@ -133,6 +140,7 @@ func (a *applier) wantedSource(path string, stored *inbox.Source, in *NewSource)
 	if name := a.api.variantOf(stored).Name; sameProvider && name != "" && name == a.api.variantOf(wanted).Name {
 		wanted.Variant = stored.Variant
 	}
+	defaults.ChangedSource(a.api.cfg.Catalog, stored, wanted, in.TenantKey != nil, in.Settings != nil)
 	connect.ExpandConfig(a.api.cfg.Catalog, wanted) // or the entry would differ each time
 	// A forgotten line must not delete messages.
 	if wanted.Retention, err = stored.Retention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); err != nil {

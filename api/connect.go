@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -10,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 )
 
@@ -54,8 +54,8 @@ func (s *server) ConnectProvider(
 	}
 	s.reload(ctx)
 	made := s.showConnection(c, source, h)
-	if path := inbox.SourcePath(source.Name) + "/" + c.pathToken; c.pathToken != "" && !dryRun {
-		made.Source.URL = new(cmp.Or(source.URL(s.cfg.PublicURL, path, ""), path))
+	if c.pathToken != "" && !dryRun {
+		made.Source.URL = new(s.secretURL(source, c.pathToken))
 	}
 	made.Warnings = append(a.warnings, made.Warnings...)
 	return ConnectProvider200JSONResponse(made), nil
@@ -75,8 +75,7 @@ func (s *server) showConnection(c *connection, source *inbox.Source, h *inbox.Ha
 		Handlers: []json.RawMessage{toJSON(handlerEntry(h, maskSecret).without(handlerDefaults()))},
 	}}
 	if c.source != nil {
-		entry := s.sourceEntry(source, maskSecret).without(sourceDefaults())
-		made.Configuration.Sources = []json.RawMessage{toJSON(entry)}
+		made.Configuration.Sources = []json.RawMessage{toJSON(s.exportedSource(source))}
 	}
 	made.Summary = new(connect.Subscription{source.Name: &c.plan}.Summary(h))
 	for _, choice := range c.plan.List(h) {
@@ -94,33 +93,26 @@ func (s *server) showConnection(c *connection, source *inbox.Source, h *inbox.Ha
 func (s *server) chooseForNewSource(_ context.Context, in *NewSource, c *connection) (err error) {
 	draft := newSource(in.Name)
 	applySettings(inbox.SourceSettings(draft), in)
+	defaults.Source(s.cfg.Catalog, draft, in.TenantKey != nil)
 	draft.APIKey = inbox.Secret(or(in.APIKey, ""))
 	draft.Secrets = toSecrets(in.Secrets)
 	if c.plan, err = connect.Choose(s.cfg.Catalog, *draft); err != nil {
 		return orInvalid(err)
 	}
-	c.plan.AddForNewSource(draft, s.serverBodyLimit())
 	if c.plan.NeedsSecret() && len(in.Secrets) == 0 && !or(in.Mock, false) {
 		in.Secrets = []string{storedSecret} // as in an applied file, the source accepts nothing until it is entered
 	}
-	needsToken := slices.ContainsFunc(c.plan.Source, func(c connect.Choice) bool {
-		return c.Setting == connect.PathToken
-	})
-	if access := or(in.Access, Access{}); needsToken && or(access.PathToken, "") == "" {
+	isToken := func(c connect.Choice) bool { return c.Setting == connect.PathToken }
+	switch access := or(in.Access, Access{}); {
+	case access.PathToken == nil && slices.ContainsFunc(c.plan.Source, isToken):
 		c.pathToken = rand.Text()
 		access.PathToken = &c.pathToken
 		in.Access = &access
+	case access.PathToken != nil && *access.PathToken == "":
+		c.plan.Source = slices.DeleteFunc(c.plan.Source, isToken)
 	}
 	c.source = in
 	return errors.Join(setChoices(in, c.plan.Source), setChoices(&c.handler, c.plan.Handler))
-}
-
-// serverBodyLimit returns the limit of a source whose sheet has none, or 0 if that is unknown.
-func (s *server) serverBodyLimit() int64 {
-	if s.cfg.Effective == nil {
-		return 0
-	}
-	return or(s.cfg.Effective(&inbox.Source{Provider: inbox.ProviderOutbox}), EffectiveSourceSettings{}).BodyLimit
 }
 
 // chooseForExistingSource completes the request for the handler. The source stays as it is.

@@ -59,8 +59,6 @@ func (checker) CheckHost(host string) error { return egress.New(egress.Policy{})
 
 func (checker) Certificate(*inbox.Handler) *x509.Certificate { return nil }
 
-func (c checker) DefaultVariant(provider string) string { return c.catalog.DefaultVariant(provider) }
-
 func (c checker) SignatureHeader(s *inbox.Source) string { return c.catalog.SignatureHeader(s) }
 
 // CheckHandler accepts any secret that starts like a signing secret.

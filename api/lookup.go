@@ -102,7 +102,7 @@ func (s *server) StartIndexing(
 	if err != nil {
 		return nil, err
 	}
-	if len(source.LookupKeys) == 0 {
+	if len(s.cfg.Catalog.AllLookupKeys(source)) == 0 {
 		return nil, conflict("The source %s has no lookup keys, so there is nothing to index.", source.Name)
 	}
 	i, err := s.cfg.Lookup.Start(ctx, source.ID)

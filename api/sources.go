@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/internal/lib/mocksecret"
@@ -56,8 +57,7 @@ func (s *server) CreateSource(
 	source.Secrets = toSecrets(in.Secrets)
 	source.Credentials = toCredentials(in.Credentials)
 	applySettings(inbox.SourceSettings(source), in)
-	s.setDefaultVariant(source)
-	source.QueryInID = true
+	defaults.Source(s.cfg.Catalog, source, in.TenantKey != nil)
 	changeRetention, err := s.prepareRetention(ctx, in.MessageDays, in.OutcomeDays, in.KeyDays)
 	if err != nil {
 		return nil, err
@@ -83,6 +83,10 @@ func (s *server) CreateSource(
 		}
 	}
 	if err := setAccess(ctx, source, in.Access, time.Time{}); err != nil {
+		return nil, err
+	}
+	token, err := s.generatePathToken(ctx, source, in)
+	if err != nil {
 		return nil, err
 	}
 	if err := checkCredentials(ctx, source.Credentials); err != nil {
@@ -118,12 +122,18 @@ func (s *server) CreateSource(
 	} else if err := sharedQueueError(source, rivals); err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Store.CreateSource(ctx, actor(ctx), source); err != nil {
+	err = s.cfg.Store.CreateSource(ctx, actor(ctx), source)
+	if errors.Is(err, inbox.ErrNoSealingKey) && token != "" {
+		return nil, noKeyForPathToken()
+	} else if err != nil {
 		return nil, orNameTaken(err, "source", in.Name)
 	}
 	s.reload(ctx)
 	shown := s.sourcesWithHealth(ctx, source)[0]
 	shown.Warnings = slices.Concat(shown.Warnings, s.sqsSourceWarnings(ctx, source))
+	if token != "" {
+		shown.URL = new(s.secretURL(source, token))
+	}
 	return CreateSource201JSONResponse(shown), nil
 }
 
@@ -235,6 +245,9 @@ func (s *server) changeSource(
 			source.Credentials = toCredentials(in.Credentials)
 		}
 		s.changeVariant(source, &before, in.Variant != nil)
+		if applying(ctx) == nil { // an apply has done this, and omits what it wants to remove
+			defaults.ChangedSource(s.cfg.Catalog, &before, source, in.TenantKey != nil, in.Settings != nil)
+		}
 		if in.Settings != nil {
 			connect.ExpandConfig(s.cfg.Catalog, source)
 		}
@@ -476,6 +489,7 @@ func (s *server) showSource(source *inbox.Source) Source {
 		shown.Warnings = append(s.cfg.Catalog.Warnings(source), s.lossWarnings(source)...)
 		scheme, _ := s.cfg.Catalog.ResignScheme(source)
 		shown.SecretParameter = some(scheme.Parameter)
+		shown.SheetLookupKeys = s.cfg.Catalog.SheetLookupKeys(source)
 	}
 	if source.TakesRequests() {
 		path := inbox.SourcePath(source.Name)

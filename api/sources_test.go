@@ -11,8 +11,7 @@ func TestSources(t *testing.T) {
 	g := newGateway(t)
 	a := g.must(t, 201, "POST", "/api/v1/sources", stripeSource)
 	source := into[api.Source](t, a)
-	if source.Name != "shop" || source.SecretCount != 1 || !source.Enabled || string(source.Settings) != "{}" ||
-		source.CreatedAt.IsZero() {
+	if source.Name != "shop" || source.SecretCount != 1 || !source.Enabled || source.CreatedAt.IsZero() {
 		t.Errorf("created %+v", source)
 	}
 	if a.header.Get("Cache-Control") != "no-store" || a.header.Get("Inboxd-Version") != "v1.2.3" {

@@ -7,17 +7,12 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// VariantNamer is an optional extension of Checker. DefaultVariant returns the variant to store for a new source that
-// specifies none. It returns "" unless that variant differs from the one that stored sources without a variant use.
-type VariantNamer interface {
-	DefaultVariant(provider string) string
-}
-
+// defaultVariant returns the variant to store for a new source, or "" if stored sources without one get the same.
 func (s *server) defaultVariant(provider string) string {
-	if namer, ok := s.cfg.Checker.(VariantNamer); ok {
-		return namer.DefaultVariant(provider)
+	if s.cfg.Catalog == nil {
+		return ""
 	}
-	return ""
+	return s.cfg.Catalog.DefaultVariant(provider)
 }
 
 // setDefaultVariant sets the provider's default variant on a source that has no variant.

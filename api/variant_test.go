@@ -126,6 +126,7 @@ func TestFormerDefaultStays(t *testing.T) {
 			case way == "apply":
 				g.must(t, 200, "POST", "/api/v1/apply",
 					`{"owner": "test", "sources": [{"name": "`+name+`", "provider": "till"}]}`)
+				want = tt.stored
 			case tt.stored == "first" || tt.stored == "other": // an operator chose these, and Slack lacks them
 				g.must(t, 422, "PATCH", path, `{"provider": "slack"}`)
 				want = tt.stored

@@ -27,8 +27,6 @@ type checker struct {
 
 func (c checker) CheckHost(host string) error { return c.dialer.CheckHost(host) }
 
-func (c checker) DefaultVariant(provider string) string { return c.catalog.DefaultVariant(provider) }
-
 func (c checker) SignatureHeader(s *inbox.Source) string { return c.catalog.SignatureHeader(s) }
 
 func (c checker) CheckHandler(h *inbox.Handler) error {

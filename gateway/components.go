@@ -245,7 +245,8 @@ func (g *Gateway) openLeader(context.Context) error {
 	})
 	erasures := &erasure.Runner{Store: g.adminDB, Leading: lead.Leading, Ready: g.wakeProcessors, Logger: log}
 	indexer := &lookup.Indexer{
-		DB: lookup.NewDB(g.adminDB.Pool()), Sources: g.adminDB, Catalog: g.catalog, Leading: lead.Leading, Logger: log,
+		DB: lookup.NewDB(g.adminDB.Pool()), Sources: g.adminDB, Catalog: g.catalog, Snapshot: g.snapshots.Current,
+		Leading: lead.Leading, Logger: log,
 	}
 	g.components = append(g.components, indexer.Run)
 	db := g.maintenanceDB

@@ -16,7 +16,6 @@ import (
 var (
 	_ api.ErasureStore            = (*postgres.DB)(nil)
 	_ api.RetryStore              = (*postgres.DB)(nil)
-	_ api.VariantNamer            = checker{}
 	_ doctor.VitalsStore          = (*postgres.DB)(nil)
 	_ doctor.ExposureStore        = (*postgres.DB)(nil)
 	_ doctor.ExposureStore        = instanceView{}

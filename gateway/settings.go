@@ -178,7 +178,7 @@ type Settings struct {
 	Connections     int           `group:"Requests" default:"16" help:"Size of the database connection pool for storing and delivering messages. The API, maintenance tasks and health checks use up to 12 more connections, or 6 if this is less than --flushers plus 6."`
 	Flushers        int           `group:"Requests" default:"2" help:"Maximum number of concurrent transactions that store incoming messages. While one is running, the next starts only when at least as many messages are waiting."`
 	BatchRows       int           `group:"Requests" default:"256" help:"Maximum number of incoming messages stored in one transaction."`
-	BodyLimit       int64         `group:"Requests" default:"1048576" placeholder:"BYTES" help:"Maximum size of a request body. Larger bodies get a 413. A source's own limit, or a larger size that its provider is known to send, takes precedence."`
+	BodyLimit       int64         `group:"Requests" default:"4194304" placeholder:"BYTES" help:"Maximum size of a request body. Larger bodies get a 413. A source's own limit, or a larger size that its provider is known to send, takes precedence."`
 	IntakeBytes     int64         `group:"Requests" default:"67108864" placeholder:"BYTES" help:"Maximum total size of all requests that have not been answered yet. At the limit, stalled uploads are dropped, and a new request waits up to 2s before it gets a 503. An authentic batch whose messages need more than this size gets a 413, and is quarantined."`
 	IntakeCount     int           `group:"Requests" default:"4096" help:"Maximum number of requests waiting to be stored. Further requests go to the spool, or get a 503."`
 	CommitTimeout   time.Duration `group:"Requests" default:"5s" help:"How long a request waits for its database commit before it gets a 503. A source's --answer-deadline can shorten this, and so does --spool."`
@@ -279,7 +279,9 @@ func (f *Settings) Check() error {
 	if f.Connections == 1 {
 		wrong("--connections must be at least 2")
 	}
-	if f.IntakeBytes < f.BodyLimit {
+	const defaultBodyLimit = 4 << 20
+	// An operator who has set only --intake-bytes must be able to start. It then limits the bodies too.
+	if f.IntakeBytes < f.BodyLimit && f.BodyLimit != defaultBodyLimit {
 		wrong("--intake-bytes must be at least --body-limit")
 	}
 	if f.RefusedRatio <= 0 || f.RefusedRatio > 1 {

@@ -44,7 +44,10 @@ type Source struct {
 	Networks   []netip.Prefix
 	AccessKeys []AccessKey // expired keys are omitted
 
-	LookupKeys []string // templates for the values by which people find the source's messages
+	LookupKeys []string // templates for the values by which people find the source's messages, beside its sheet's
+
+	// IndexedSheetKeys are the sheet's lookup keys by which the stored messages are indexed, or are being indexed.
+	IndexedSheetKeys []string
 
 	TenantKey string // a template for the tenant to which a message belongs; "" if the source has no tenants
 

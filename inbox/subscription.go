@@ -125,7 +125,7 @@ func (s *Snapshot) readKeys(source int64, m *Message) {
 	if current == nil {
 		return
 	}
-	if len(current.LookupKeys) > 0 && s.LookupValues != nil {
+	if s.LookupValues != nil {
 		m.LookupValues = s.LookupValues(current, m)
 	}
 	if current.TenantKey != "" && s.Tenant != nil {

@@ -22,8 +22,8 @@ const (
 const reserveTimeout = 4 * stallTimeout
 
 // smallBody is the size up to which bodies are served in their order of arrival, and never give way while they make
-// progress. A body of unknown length needs one byte more than its limit.
-const smallBody = defaultBodyLimit + 1
+// progress. It is below the default limit, or 16 slow uploads could fill the default intake.
+const smallBody = 1<<20 + 1
 
 // intake limits the memory of requests that are not answered yet. While memory is available, a reservation needs no
 // lock.

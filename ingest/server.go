@@ -59,7 +59,7 @@ type Config struct {
 	Clock func() time.Time
 
 	PublicURL     string        // a source's URL is PublicURL + "/in/" + its name; "" if unknown
-	BodyLimit     int64         // maximum body size, unless the source or its sheet overrides it; default 1 MiB
+	BodyLimit     int64         // maximum body size, unless the source or its sheet overrides it; default 4 MiB
 	IntakeBytes   int64         // memory for all requests that are not answered yet; default 64 MiB
 	IntakeCount   int           // maximum number of requests waiting for a commit; default 4096
 	Flushers      int           // maximum number of concurrent commits; default 2
@@ -111,7 +111,8 @@ func New(cfg Config) *Server {
 	return s
 }
 
-const defaultBodyLimit = 1 << 20
+// defaultBodyLimit fits an order of about 2,000 lines at Shopify.
+const defaultBodyLimit = 4 << 20
 
 func (cfg *Config) setDefaults() {
 	if cfg.Committed == nil {

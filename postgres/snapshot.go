@@ -210,7 +210,7 @@ func (db *DB) scanSource(row pgx.CollectableRow) (*inbox.Source, error) {
 	to := []any{
 		&s.ID, &s.Name, &s.CreatedAt, &s.UpdatedAt, &stored.now, &stored.texts, &stored.info, &keys, &access, &s.Networks,
 		&credentials, &sealedURL, &apiKey, &s.APIKeyFor, pg.Nullable(&s.ComparableFrom), &s.ComparableWhy, &s.QueryInID,
-		&s.SafeDefaults,
+		&s.SafeDefaults, &s.IndexedSheetKeys,
 	}
 	err := row.Scan(append(to, pg.Fields(inbox.SourceSettings(&s))...)...)
 	s.Secrets, s.SecretInfo = db.openSecrets(sourceSecret, s.Name, stored, s.UpdatedAt)

@@ -31,7 +31,7 @@ func (db *DB) Sources(ctx context.Context) ([]*inbox.Source, error) {
 // sourceColumns is the select list for scanSource.
 var sourceColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, access_keys, access_info, networks,
     credentials, sealed_url, api_key, api_key_for, comparable_from, comparable_why, query_in_id, safe_defaults,
-    ` + sourceSettings.Names
+    indexed_sheet_keys, ` + sourceSettings.Names
 
 var readSource = `SELECT ` + sourceColumns + `
 FROM source WHERE name = @name AND deleted_at IS NULL`
@@ -65,9 +65,9 @@ func (db *DB) sourceByID(ctx context.Context, conn pg.Conn, id int64) (*inbox.So
 
 var insertSource = `
 INSERT INTO source (name, secrets, secret_info, access_keys, access_info, networks, credentials, sealed_url,
-    api_key, api_key_for, query_in_id, safe_defaults, ` + sourceSettings.Names + `)
+    api_key, api_key_for, query_in_id, safe_defaults, indexed_sheet_keys, ` + sourceSettings.Names + `)
 VALUES (@name, @secrets, @secret_info, @access_keys, @access_info, @networks, @credentials, @sealed_url,
-    @api_key, @api_key_for, @query_in_id, @safe_defaults, ` + sourceSettings.Values + `)
+    @api_key, @api_key_for, @query_in_id, @safe_defaults, @indexed_sheet_keys, ` + sourceSettings.Values + `)
 RETURNING id, created_at, updated_at`
 
 // CreateSource stores a new source and sets its id and timestamps. It returns ErrNameTaken if the name is in use.
@@ -107,6 +107,7 @@ func (db *DB) CreateSource(ctx context.Context, by inbox.Actor, s *inbox.Source)
 		args["api_key"] = apiKey
 		args["query_in_id"] = s.QueryInID
 		args["safe_defaults"] = s.SafeDefaults
+		args["indexed_sheet_keys"] = append([]string{}, s.IndexedSheetKeys...)
 		s.SecretInfo, args["secret_info"] = storeInfo(s.Secrets, nil, secrets, now)
 		if err := tx.QueryRow(ctx, insertSource, args).Scan(&s.ID, &s.CreatedAt, &s.UpdatedAt); err != nil {
 			return err

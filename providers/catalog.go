@@ -345,7 +345,7 @@ func (c *Catalog) Configure(src *inbox.Source) (*Verifier, error) {
 	sheet, _ := c.sheet(src.Provider)
 	v.query = v.queryRules(src, src.QueryInID && sheet.events == nil)
 	v.unsignedKind = sheet.unsignedKind.compile(v.build)
-	v.wantStoredKeys(src.LookupKeys...)
+	v.wantStoredKeys(c.AllLookupKeys(src)...)
 	v.wantStoredKeys(src.TenantKey)
 	return v, nil
 }

@@ -124,8 +124,9 @@
 //	unsigned_places   unsigned places on which an id, type or key deliberately depends; body means the whole body.
 //	                  CheckWarnings reports places that are missing from this list
 //	warnings          texts on how messages can be forged or missed, and how to prevent it. Sources show them
-//	path_token        true if inboxd connect should give sources a secret URL. The default is true if a warning has the
-//	                  words "path token". A source with an unsigned body, id, type or key gets one even with false
+//	path_token        true if others than the vendor can get a valid signature, so that each new source needs a secret
+//	                  URL. One that accepts unsigned requests gets it anyway. inboxd connect also gives one for an
+//	                  unsigned body, id, type or key, and without this key if a warning has the words "path token"
 //	also_unsigned     true if the vendor also sends unsigned requests, so that a few of them don't make a source fail.
 //	                  It applies to all variants. The default is that of the built-in sheet of the same name, or false
 //	decisions         about: the requests whose answer the vendor acts on, so that inboxd can't answer for the app.
@@ -176,12 +177,11 @@
 //	biz_key           types (globs of the message types to deliver once per key), from (templates for the key),
 //	                  scope (sources with the same scope share their keys). A sheet only suggests types and from:
 //	                  a source has business keys only if its settings list types
-//	lookup_keys       templates that the sheet suggests for the values that people search for. A source has only the
-//	                  lookup keys that its own field lookup_keys lists
+//	lookup_keys       templates for the values that people search for. They apply to every source, which can add its
+//	                  own in its field lookup_keys
 //	event_time        from (templates), unit (or a list; the first that can parse the text is used). A time before
 //	                  1971 or more than a day after the request is ignored
-//	tenant_key        the template that the sheet suggests for a source's tenant key. A source has only the key that
-//	                  its own field tenant_key names
+//	tenant_key        the template that a new source gets as its tenant key
 //	duplicate         the rule for a known id with a different body: own_message (true, or conditions: it is a separate
 //	                  message), without (json places, URL-encoded fields or query parameters that the comparison ignores)
 //	items             in (the json place of an array; json:$ if the body is the array), split (true: each element is a

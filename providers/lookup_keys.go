@@ -3,6 +3,7 @@ package providers
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,10 +16,51 @@ import (
 // lookupPlaces are the places that a stored message still has.
 var lookupPlaces = []placeKind{inHeader, inQuery, inForm, inJSON, inEvent, inPayload, inOpened, ofTrim, ofLower}
 
-// LookupKeys returns a function that reads the values of the source's lookup keys from a message. The function is safe
-// for concurrent use, and skips a key without a usable value. Each mistake in the keys is an *inbox.InvalidError; the
-// function then reads the other keys.
+// SheetLookupKeys returns the lookup keys that a source has from its sheet, without those that it lists itself.
+func (c *Catalog) SheetLookupKeys(src *inbox.Source) []string {
+	_, variant, _ := c.variant(src.Provider, src.Variant) // an outbox has no sheet
+	return slices.DeleteFunc(slices.Clone(variant.lookupKeys), func(key string) bool {
+		return slices.Contains(src.LookupKeys, key)
+	})
+}
+
+// AllLookupKeys returns the lookup keys that apply to a source: its own, and then its sheet's.
+func (c *Catalog) AllLookupKeys(src *inbox.Source) []string {
+	return slices.Concat(src.LookupKeys, c.SheetLookupKeys(src))
+}
+
+// StoredLookupKeys is like AllLookupKeys, with the keys of the variants that the source's variant has replaced. Only
+// those may fit the messages that it stored before it changed its variant.
+func (c *Catalog) StoredLookupKeys(src *inbox.Source) []string {
+	keys := c.AllLookupKeys(src)
+	s, _, err := c.variant(src.Provider, src.Variant)
+	if err != nil {
+		return keys
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(s.variants)) {
+		successor := s.variants[name].replacedBy
+		for successor != "" && successor != src.Variant {
+			successor = s.variants[successor].replacedBy
+		}
+		for _, key := range s.variants[name].lookupKeys {
+			if successor != "" && !slices.Contains(keys, key) {
+				keys = append(keys, key)
+			}
+		}
+	}
+	return keys
+}
+
+// LookupKeys is KeyReader for the keys that the source lists itself.
 func (c *Catalog) LookupKeys(src *inbox.Source) (func(*inbox.Message) []inbox.LookupValue, error) {
+	return c.KeyReader(src, src.LookupKeys)
+}
+
+// KeyReader returns a function that reads the values of these lookup keys from a message of the source. The function is
+// safe for concurrent use, and skips a key without a usable value. Each mistake in the keys is an *inbox.InvalidError;
+// the function then reads the other keys.
+func (c *Catalog) KeyReader(src *inbox.Source, wanted []string) (func(*inbox.Message) []inbox.LookupValue, error) {
 	// An outbox has no sheet, and the sheet of a stored source may be gone. Most places need none.
 	s, _, _ := c.configured(src)
 	var (
@@ -28,7 +70,7 @@ func (c *Catalog) LookupKeys(src *inbox.Source) (func(*inbox.Message) []inbox.Lo
 		used    []template
 		errs    []error
 	)
-	for i, key := range src.LookupKeys {
+	for i, key := range wanted {
 		t, err := s.parseLookupKey(key)
 		if err != nil {
 			errs = append(errs, &inbox.InvalidError{Field: fmt.Sprintf("lookup_keys[%d]", i), Detail: err.Error()})
@@ -37,6 +79,9 @@ func (c *Catalog) LookupKeys(src *inbox.Source) (func(*inbox.Message) []inbox.Lo
 		keys = append(keys, key)
 		readers = append(readers, t.compile(b))
 		used = append(used, t)
+	}
+	if len(readers) == 0 {
+		return func(*inbox.Message) []inbox.LookupValue { return nil }, errors.Join(errs...)
 	}
 	stored := s.newStoredReader(used, src.Secrets)
 	return func(m *inbox.Message) (values []inbox.LookupValue) {

@@ -41,7 +41,7 @@ type Variant struct {
 	ParentKey string `json:"parent_key,omitempty"`
 	// Objects says, for lists of message types, where the id of a message's object is. The first match applies.
 	Objects []string `json:"objects,omitempty"`
-	// LookupKeys are the templates that the sheet suggests for a source's lookup keys.
+	// LookupKeys are the templates of the lookup keys that every source of this variant has.
 	LookupKeys []string `json:"lookup_keys,omitempty"`
 	// Warnings explain how messages can be forged or missed, and how to prevent it.
 	Warnings []string `json:"warnings,omitempty"`

@@ -8,6 +8,7 @@ test('an operator finds a waiting tenant, releases it, and follows a superseded 
   await inboxd.call('POST', '/sources', {
     name: 'shops',
     provider: 'none',
+    access: { path_token: '' },
     tenant_key: '{json:shop}',
     settings: { message_id: '{json:id}', message_type: '{json:type}', ordering_key: '{json:product}' }
   })

@@ -9,13 +9,6 @@ sources:
   - name: shopify
     provider: shopify
     variant: deliveries-by-order
-    body_limit: 4194304
-    lookup_keys:
-      - "{json:id}"
-      - "{json:order_id}"
-      - "{json:name}"
-      - "{json:order_edit.order_id}"
-      - "{json:fulfillment_id}"
     tenant_key: "{header:X-Shopify-Shop-Domain}"
     secrets: ["env:SHOPIFY_SECRET"]
     access:

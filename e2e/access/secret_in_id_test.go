@@ -16,6 +16,7 @@ func TestRetryOfIDWithSecret(t *testing.T) {
 	w := rig.NewWorld(t)
 	i := w.Start(t)
 	askAPI(t, i, http.StatusCreated, http.MethodPost, "/sources", `{"name": "in", "provider": "none",
+		"access": {"path_token": ""},
 		"settings": {"message_id": "{header:X-Tenant}:{json:id}", "duplicate": {"own_message": true}}}`)
 	send := func(header, body string, messages int) {
 		t.Helper()

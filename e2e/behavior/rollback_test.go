@@ -21,7 +21,8 @@ func TestRollback(t *testing.T) {
 	r.exit("migrate up")
 	r.variables["TOKEN"] = strings.TrimSpace(r.exit("tokens create admin --role admin").text)
 	r.serve("--roles ingest,admin")
-	r.create("source", `shop --provider none --tenant-key {json:shop} --settings {"message_id":["{json:id}"],`+
+	r.create("source", `shop --provider none --no-path-token --tenant-key {json:shop} `+
+		`--settings {"message_id":["{json:id}"],`+
 		`"message_type":["{json:type}"],"ordering_key":"{json:product}","event_time":{"from":"{json:at}","unit":"s"}}`)
 	const paced = " --source shop --type updated --delay 1s --latest-only --tenant-rate 100"
 	r.create("handler", "plain --to http://$HANDLERS/plain"+paced)

@@ -44,7 +44,8 @@ func register(r *run) {
 	r.file("app.json", `{"bearer": "a1b2c3", "headers": [{"name": "X-Team", "value": "payments"}]}`)
 	for _, source := range []string{
 		"shop --provider stripe --secret-file stripe-secret",
-		`forms --provider none --settings {"message_id":["{header:X-Request-Id}"],"ordering_key":"{header:X-Shop}"}`,
+		`forms --provider none --no-path-token ` +
+			`--settings {"message_id":["{header:X-Request-Id}"],"ordering_key":"{header:X-Shop}"}`,
 		"kafka --provider queue --queue kafka://$KAFKA?topic=in&group=inboxd",
 		"nats --provider queue --queue nats://$NATS?stream=in --credentials-file nats.json",
 		"rabbit --provider queue --queue amqp://$RABBIT/?queue=${PREFIX}in --credentials-file rabbit.json",
@@ -64,7 +65,7 @@ func register(r *run) {
 		"worker --pull --source shop --timeout 10m",
 		"notices --to http://$HANDLERS/notices --source inboxd --type delivery.parked",
 	}
-	_, pay := r.create("source", `pay --provider none --keep-path --settings {"message_id":["{json:id}"],`+
+	_, pay := r.create("source", `pay --provider none --no-path-token --keep-path --settings {"message_id":["{json:id}"],`+
 		`"ordering_key":"{json:order}","event_time":{"from":"{json:at}","unit":"s"}}`)
 	if pay.status == 0 {
 		handlers = append(handlers,

@@ -37,7 +37,7 @@ func TestApplyOfManyEntries(t *testing.T) {
 	team := asTeam(t, w.Start(t))
 	sources, handlers := "sources:\n", "handlers:\n"
 	for n := range *applyEntries / 2 {
-		sources += fmt.Sprintf("- {name: a-%d, provider: none, rate_limit: NUMBER}\n", n)
+		sources += fmt.Sprintf("- {name: a-%d, provider: none, mock: true, rate_limit: NUMBER}\n", n)
 		handlers += fmt.Sprintf("- {name: a-%d, url: 'http://127.0.0.1:9', sources: [a-%[1]d], concurrency: NUMBER}\n", n)
 	}
 	for _, step := range []struct{ name, file string }{
@@ -66,7 +66,8 @@ func TestApplyOfManyEntries(t *testing.T) {
 func TestDryRunLocksNothing(t *testing.T) {
 	t.Parallel()
 	w, i := rig.ShopAndBooks(t)
-	applyText(t, i, 0, "sources: [{name: old, provider: none}]\nhandlers: [{name: old, pull: true, sources: [old]}]", "")
+	applyText(t, i, 0,
+		"sources: [{name: old, provider: none, mock: true}]\nhandlers: [{name: old, pull: true, sources: [old]}]", "")
 	tx, err := w.Pool.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +80,7 @@ func TestDryRunLocksNothing(t *testing.T) {
 	}
 	done := make(chan int, 1)
 	file := rig.YAMLFile(t, "inboxd.yaml", shopAndBooksFile+
-		"  - {name: new, pull: true, sources: [new]}\n---\nsources: [{name: new, provider: none}]")
+		"  - {name: new, pull: true, sources: [new]}\n---\nsources: [{name: new, provider: none, mock: true}]")
 	go func() {
 		status, _, _ := rig.Run(t, "apply", file, "--dry-run", "--prune", "--owner", "inboxd",
 			"--url", i.Admin, "--token", i.Token)
@@ -125,7 +126,7 @@ func TestApplyLocksOnlyItsEntries(t *testing.T) {
 		return done
 	}
 	file := rig.YAMLFile(t, "inboxd.yaml",
-		"sources: [{name: a-in, provider: none}]\nhandlers: [{name: a-out, pull: true, sources: [a-in]}]")
+		"sources: [{name: a-in, provider: none, mock: true}]\nhandlers: [{name: a-out, pull: true, sources: [a-in]}]")
 	applied := start(team, "apply", file)
 	rig.Eventually(t, "the apply waits", func() bool { return w.Count(t, countLockWaits) == 1 })
 
@@ -275,8 +276,8 @@ func TestDryRunForetellsTheApply(t *testing.T) {
 		{0, to + `pull: true}]`},
 		{0, to + `url: "http://127.0.0.1:9/***", format: slack}]`},
 		{rig.ExitUsage, to + `pull: true, message_types: ["a\0"]}]`},
-		{rig.ExitUsage, `sources: [{name: nul, provider: none, ignore_unrouted: ["a\0"]}]`},
-		{rig.ExitUsage, `sources: [{name: nul, provider: none, settings: {message_type: ["a\0"]}}]`},
+		{rig.ExitUsage, `sources: [{name: nul, provider: none, mock: true, ignore_unrouted: ["a\0"]}]`},
+		{rig.ExitUsage, `sources: [{name: nul, provider: none, mock: true, settings: {message_type: ["a\0"]}}]`},
 	} {
 		path := rig.YAMLFile(t, "inboxd.yaml", c.file)
 		dryStatus, planned, dryErrors := rig.Run(t, "apply", path, "--json", "--dry-run", "--url", i.Admin, "--token",
@@ -315,7 +316,7 @@ func TestStoredSettingsCanBeSentBack(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
 	i := w.Start(t)
-	applyText(t, i, 0, "sources: [{name: old, provider: none}]", "")
+	applyText(t, i, 0, "sources: [{name: old, provider: none, mock: true}]", "")
 	w.Exec(t, `UPDATE source SET settings = '{"message_id": ["{header:X-Api-Key}-{json:id}"]}'`)
 	for settings, want := range map[string]int{
 		`{"message_id":["{header:X-Api-Key}-{json:id}"]}`:                                       http.StatusOK,

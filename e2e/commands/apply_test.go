@@ -236,7 +236,7 @@ func TestApplyChangesAndPrunes(t *testing.T) {
 		"inboxd.yaml:10: handler books: url: ")
 	applyText(t, i, 0, shopAndBooksFile, "", "+     pull: false")
 
-	applyText(t, i, 0, "owner: other\nsources: [{name: other, provider: none}]", "--prune",
+	applyText(t, i, 0, "owner: other\nsources: [{name: other, provider: none, mock: true}]", "--prune",
 		"1 created, 0 changed, 0 deleted",
 		`Other owners keep theirs: 2 of "inboxd"`)
 	onlyShop, onlyBooks, _ := strings.Cut(shopAndBooksFile, "handlers:")
@@ -287,9 +287,9 @@ func TestApplyReportsAllMistakesAndChangesNothing(t *testing.T) {
 	w := rig.NewWorld(t)
 	i := w.Start(t)
 	output := applyText(t, i, rig.ExitUsage, `sources:
-  - {name: good, provider: none}
+  - {name: good, provider: none, mock: true}
   - {name: bad, provider: stripe}
-  - {name: good, provider: none}
+  - {name: good, provider: none, mock: true}
   - {name: variable, provider: github, secrets: ["${SECRET}"]}
   - {name: unset, provider: github, secrets: [env:NOT_SET_IN_THIS_TEST]}
   - {name: pending, provider: github, secrets: ["***"], settings: {nothing: 1}}

@@ -202,26 +202,6 @@ func TestBothEnvironmentsOfApple(t *testing.T) {
 	})
 }
 
-func TestVariantNeedsOtherLookupKeys(t *testing.T) {
-	t.Parallel()
-	i := rig.NewWorld(t).Start(t)
-	const (
-		old   = "--lookup-key '{json:own}' --lookup-key '{json:Body.WaybillRoute[0].orderid}'"
-		added = " --lookup-key '{json:orderid}' --lookup-key '{json:mailno}'"
-	)
-	unquote := strings.NewReplacer("'", "").Replace
-	i.Expect(t, 0, "sources create sf --provider sf-express --secret-file "+rig.TempFile(t, appSecret))
-	i.Expect(t, 1, "doctor --production", "[0].mailno}'"+added)
-	i.Expect(t, 0, unquote("sources change sf "+old))
-	advised := "sources change sf --variant by-waybill " + old + added
-	i.Expect(t, 1, "doctor --production", advised)
-	i.Expect(t, 0, "sources change sf --variant by-waybill", "may not find new", "sources change sf "+old+added)
-	i.Expect(t, 0, "sources change sf --variant url-token")
-	if out := i.Command(t, 0, strings.Fields(unquote(advised))...); strings.Contains(out, "may not find new") {
-		t.Errorf("the advised command warns:\n%s", out)
-	}
-}
-
 // The variant by-waybill stores each scan as a message, and only as_provider puts the push around it again.
 func TestVariantThatSplitsRequests(t *testing.T) {
 	t.Parallel()

@@ -136,7 +136,10 @@ func TestRenameWithBacklogIsRolledBack(t *testing.T) {
 func TestPruneNeedsChosenOwner(t *testing.T) {
 	t.Parallel()
 	i := rig.NewWorld(t).Start(t)
-	const first, second = "sources: [{name: first, provider: none}]", "sources: [{name: second, provider: none}]"
+	const (
+		first  = `sources: [{name: first, provider: none, access: {path_token: ""}}]`
+		second = `sources: [{name: second, provider: none, access: {path_token: ""}}]`
+	)
 	applyText(t, i, 0, first, "")
 	for _, flags := range []string{"--prune", "--prune --dry-run"} {
 		applyText(t, i, rig.ExitUsage, second, flags, "--prune needs an owner")

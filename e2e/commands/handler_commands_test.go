@@ -85,7 +85,7 @@ func TestHandlerCommands(t *testing.T) {
 func TestStatsAndSystemCommands(t *testing.T) {
 	t.Parallel()
 	i := rig.NewWorld(t).Start(t)
-	i.Command(t, 0, "sources", "create", "shop", "--provider", "none", "--no-enabled", "--settings",
+	i.Command(t, 0, "sources", "create", "shop", "--provider", "none", "--no-path-token", "--no-enabled", "--settings",
 		`{"message_id": ["{header:X-Id}"], "message_type": ["{header:X-Type}"]}`)
 	if out := i.Command(t, 0, "stats"); !strings.Contains(out, "source_disabled") {
 		t.Errorf("stats:\n%s", out)

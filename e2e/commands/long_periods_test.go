@@ -45,7 +45,8 @@ func refusalOf(t *testing.T, i *rig.Instance, command string) string {
 	return stderr
 }
 
-const keptFor = `sources: [{name: kept, provider: none, message_days: %d, outcome_days: %[1]d, key_days: 0}]`
+const keptFor = `sources: [{name: kept, provider: none, mock: true,
+  message_days: %d, outcome_days: %[1]d, key_days: 0}]`
 
 func TestAPeriodThatTheLocksCannotBearIsRefused(t *testing.T) {
 	t.Parallel()

@@ -7,33 +7,11 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/providers"
 )
-
-func TestANewLookupKeyNamesThoseItDrops(t *testing.T) {
-	t.Parallel()
-	w := rig.NewWorld(t)
-	i := w.Start(t)
-	i.Expect(t, 0, "connect stripe --name shop --to "+rig.NewDownstream(t, nil).URL+" --secret-file "+
-		rig.TempFile(t, "whsec_lookup"))
-	const countKeys = `SELECT cardinality(lookup_keys) FROM source WHERE name = 'shop'`
-	suggested := w.Count(t, countKeys)
-
-	warning := i.Command(t, 0, "sources", "change", "shop", "--lookup-key", "{json:data.object.metadata.order}")
-	_, command, found := strings.Cut(warning, "To keep them too, run: ")
-	if !found {
-		t.Fatalf("the change prints %q", warning)
-	}
-	command, _, _ = strings.Cut(command, "\n")
-	i.Shell(t, command)
-	if got := w.Count(t, countKeys); got != suggested+1 {
-		t.Errorf("after %s, the source has %d keys, want %d", command, got, suggested+1)
-	}
-}
 
 // TestMessagesWithoutAnOrderingKey: the bodies are those of DoorDash Drive's classic API.
 func TestMessagesWithoutAnOrderingKey(t *testing.T) {

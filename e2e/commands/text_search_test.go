@@ -23,7 +23,7 @@ func TestTextInEncodedBodies(t *testing.T) {
 	rig.RegisterShop(t, i)
 	var large bytes.Buffer
 	packer := gzip.NewWriter(&large)
-	fmt.Fprintf(packer, `{"note": %q, "name": "Müller"}`, strings.Repeat(" ", 2<<20)) // more than the body limit
+	fmt.Fprintf(packer, `{"note": %q, "name": "Müller"}`, strings.Repeat(" ", 5<<20)) // more than the body limit
 	if err := packer.Close(); err != nil {
 		t.Fatal(err)
 	}

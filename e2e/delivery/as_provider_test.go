@@ -65,6 +65,7 @@ func registerMock(
 	}
 	i.Call(t, http.MethodPost, "/sources", map[string]any{
 		"name": name, "provider": provider, "variant": mock.Variant, "secrets": p.secrets, "settings": p.settings,
+		"access": rig.OpenURL,
 	}, nil)
 	return p
 }

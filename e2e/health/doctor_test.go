@@ -401,7 +401,7 @@ func TestDoctorOfTheFirstHour(t *testing.T) {
 	w := rig.NewWorld(t)
 	i := w.Start(t, func(c *gateway.Config) { c.Settings.SecretKeys = "" })
 	i.Finding(t, "no_sealing_key")
-	i.Command(t, 0, "sources", "create", "plain", "--provider", "none")
+	i.Command(t, 0, "sources", "create", "plain", "--provider", "none", "--no-path-token")
 	i.Finding(t, "listener_hidden")
 	stray, err := http.Post(i.Public+"/in/plian", "application/json", strings.NewReader("{}"))
 	if err != nil {

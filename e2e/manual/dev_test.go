@@ -69,7 +69,8 @@ func stopped(t *testing.T, dir string) bool {
 func TestDevOnce(t *testing.T) {
 	t.Parallel()
 	dir := rig.DevDir(t)
-	first := runDevOnce(t, dir, "--apply", rig.YAMLFile(t, "inboxd.yaml", "sources: [{name: own, provider: none}]"))
+	file := rig.YAMLFile(t, "inboxd.yaml", `sources: [{name: own, provider: none, access: {path_token: ""}}]`)
+	first := runDevOnce(t, dir, "--apply", file)
 	for _, want := range []string{
 		"200 OK in", "stored as message 1\n", "duplicate of message 1\n", "401 Unauthorized",
 		"webhook-id msg_1", "message 1 is DONE", "+ source own",
@@ -254,7 +255,7 @@ func TestDevLeavesOthersAlone(t *testing.T) {
 	}
 	w.Exec(t, `DELETE FROM handler; UPDATE source SET deleted_at = now(), name = 'old' WHERE name = 'demo'`)
 	i := w.Start(t)
-	i.Command(t, 0, "sources", "create", "pay", "--provider", "none")
+	i.Command(t, 0, "sources", "create", "pay", "--provider", "none", "--no-path-token")
 	const rows = `SELECT (SELECT count(*) FROM source) + (SELECT count(*) FROM handler)
 		+ (SELECT count(*) FROM token) + (SELECT count(*) FROM audit)`
 	before := w.Count(t, rows)

@@ -22,7 +22,7 @@ import (
 // awkward is text that a wrong encoding or a plain string literal changes.
 const awkward = `Zoë O'Neil 🙂 27" App\Events\\Paid \u00f6 \x41 $$ $1 %s ?` + "\n"
 
-// large is text whose message is just below the default body limit of 1 MiB.
+// large is text whose message is just below 1 MiB.
 var large = awkward + strings.Repeat("x", 1<<20-200)
 
 func toJSON(t *testing.T, value any) string {

@@ -97,7 +97,8 @@ func TestKeepPath(t *testing.T) {
 func TestKeepPathWithAnyText(t *testing.T) {
 	t.Parallel()
 	w := newPathWorld(t)
-	w.Expect(t, 0, "sources create shop --provider none --keep-path")
+	w.Expect(t, 0, "sources create shop --provider none --no-path-token --keep-path "+
+		`--settings {"message_id":"body:{sha256:body}"}`)
 	w.Expect(t, 0, "handlers create shop --source shop --as-provider --to "+w.app+"/hook")
 	w.Expect(t, 0, `handlers create one --source shop --expression path=="/Pedido%2018" --to `+w.app+"/plain")
 	want := []string{"/hook/8%7C22", "/plain"}
@@ -180,7 +181,7 @@ func TestKeepPathRefused(t *testing.T) {
 	for _, provider := range []string{"square", "easypost --variant v2"} {
 		w.Expect(t, 2, "connect "+provider+" --keep-path --to "+w.app, "signature covers the URL")
 	}
-	w.Expect(t, 0, "sources create open --provider none --keep-path")
+	w.Expect(t, 0, "sources create open --provider none --no-path-token --keep-path")
 	w.Expect(t, 2, "sources change open --new-path-token", "can't be added")
 	w.Expect(t, 0, "sources create secret --provider none --new-path-token")
 	w.Expect(t, 2, "sources change secret --keep-path --no-path-token", "can't be removed")

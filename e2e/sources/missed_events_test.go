@@ -135,7 +135,7 @@ var waysToMiss = map[string]struct {
 		rig.PostStripe(t, s.Instance, "shops", shopsSecret, paymentEvent("missed", 0))
 	}, "sources unregistered", "/in/shops"},
 	"a known id": {func(t *testing.T, s *connectedShop) {
-		s.Expect(t, 0, "sources change shop --settings {}")
+		s.Expect(t, 0, `sources change shop --settings {"duplicate":false}`)
 		s.post(t, paymentEvent("before", 1), http.StatusOK)
 	}, "doctor", "with a known id and another body"},
 	"no handler for its type": {

@@ -33,6 +33,7 @@ func mockSource(t *testing.T, i *rig.Instance, name, provider, variant string) *
 		secrets[n] = secret.Reveal()
 	}
 	body := map[string]any{"name": name, "provider": provider, "variant": variant, "secrets": secrets}
+	body["access"] = rig.OpenURL
 	if source.Settings != nil {
 		body["settings"] = source.Settings
 	}

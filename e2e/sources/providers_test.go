@@ -112,7 +112,7 @@ func TestDerivedIDIsMarked(t *testing.T) {
 	w := rig.NewWorld(t)
 	i := w.Start(t)
 	i.Call(t, http.MethodPost, "/sources", map[string]any{
-		"name": "open", "provider": "none", "settings": map[string]any{
+		"name": "open", "provider": "none", "access": rig.OpenURL, "settings": map[string]any{
 			"message_id": []string{"{json:id}", "body:{sha256:body}"},
 		},
 	}, nil)

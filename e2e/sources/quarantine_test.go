@@ -271,7 +271,7 @@ func TestSourcesThatRefuseOrAreSilent(t *testing.T) {
 	rig.RegisterShop(t, leader)
 	for name, after := range map[string]string{"quiet": "1ms", "rare": "8760h"} {
 		leader.Call(t, http.MethodPost, "/sources", map[string]any{
-			"name": name, "provider": "none", "silent_after": after,
+			"name": name, "provider": "none", "access": rig.OpenURL, "silent_after": after,
 		}, nil)
 	}
 	for n := range 16 {

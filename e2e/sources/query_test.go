@@ -32,7 +32,10 @@ func newQueryWorld(t *testing.T) *queryWorld {
 	t.Helper()
 	w := &queryWorld{World: rig.NewWorld(t)}
 	w.Instance = w.Start(t, func(cfg *gateway.Config) { cfg.Log = zerolog.New(zerolog.SyncWriter(&w.log)) })
-	w.Call(t, http.MethodPost, "/sources", map[string]any{"name": "ipn", "provider": "none"}, nil)
+	w.Call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "ipn", "provider": "none", "access": rig.OpenURL,
+		"settings": map[string]any{"message_id": "body:{sha256:body}"},
+	}, nil)
 	books := rig.NewDownstream(t, func(_ http.ResponseWriter, r *http.Request, _ []byte) {
 		w.mu.Lock()
 		defer w.mu.Unlock()

@@ -43,7 +43,7 @@ func TestURLForTheProvider(t *testing.T) {
 			t.Errorf("%s answers %s", url, response.Status)
 		}
 	}
-	made := here.Command(t, 0, "sources", "create", "plain", "--provider", "none")
+	made := here.Command(t, 0, "sources", "create", "plain", "--provider", "none", "--no-path-token")
 	takes(urlIn(made))
 	if !strings.Contains(made, "Only this machine can reach this URL") {
 		t.Errorf("nothing is said of loopback:\n%s", made)

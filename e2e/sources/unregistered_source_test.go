@@ -19,7 +19,9 @@ func TestMistypedURL(t *testing.T) {
 	one := w.Start(t)
 	other := w.Start(t)
 	rig.RegisterShop(t, one)
-	one.Call(t, http.MethodPost, "/sources", map[string]any{"name": "refunds", "provider": "none", "enabled": false}, nil)
+	one.Call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "refunds", "provider": "none", "enabled": false, "access": rig.OpenURL,
+	}, nil)
 	one.Call(t, http.MethodPost, "/sources", map[string]any{
 		"name": "billing", "provider": "none", "access": map[string]any{"path_token": "a-token-of-the-bill"},
 	}, nil)
@@ -93,7 +95,9 @@ func TestMistypedURL(t *testing.T) {
 
 	// A fixed problem is no longer reported.
 	one.Call(t, http.MethodPatch, "/sources/refunds", map[string]any{"enabled": true}, nil)
-	one.Call(t, http.MethodPost, "/sources", map[string]any{"name": "shpo", "provider": "none"}, nil)
+	one.Call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "shpo", "provider": "none", "access": rig.OpenURL,
+	}, nil)
 	text = one.Command(t, 0, "sources", "unregistered")
 	if strings.Contains(text, "shpo") || strings.Contains(text, "refunds") {
 		t.Errorf("sources that take requests by now are told of:\n%s", text)

@@ -20,6 +20,9 @@ facts:
 secrets:
   secret: the clientState of the subscription, up to 128 characters
 
+# The secret is in each stored body, so everybody who may read messages could send one.
+path_token: true
+
 # Each change has its own clientState, and the changes may belong to different subscriptions.
 signature:
   scheme: token

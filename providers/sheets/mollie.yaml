@@ -13,9 +13,6 @@ facts:
   pitfalls:
     - A classic request only reports that something changed. Fetch the payment from the API.
     - A classic request has no id, so each retry is a new message.
-    - >-
-      Mollie's WooCommerce plugin needs the parameter key in a webhookUrl below /wc-api/. For the classic variants,
-      inboxd connect keeps it with the settings {"keep_query": ["key"]}. Keep them when you add others.
     - Mollie's addresses change, so don't filter by them.
     - >-
       Variant next_gen-by-payment orders a payment with its captures, refunds and chargebacks. They name it only in
@@ -74,8 +71,7 @@ variants:
     advice:
       - >-
         Requests to a payment's webhookUrl aren't signed, and would get 401. If your app gets those, enter a long random
-        token with: inboxd sources change $source --variant classic-token --lookup-key '{form:id}' --secret-file -
-        --settings '{"keep_query":["key"]}'
+        token with: inboxd sources change $source --variant classic-token --secret-file -
   next_gen-by-payment:
     replaces: next_gen
     parent_key:

@@ -5,8 +5,6 @@ sources:
     provider: stripe
     variant: by-payment
     settings: {duplicate: {own_message: true, without: ["json:pending_webhooks"]}}
-    body_limit: 4194304
-    lookup_keys: ["{json:data.object.id}"] # the only one of connect's that these events have
     tenant_key: "{json:account}"
     secrets: [env:CHAOS_SECRET]
 handlers:

@@ -165,6 +165,9 @@ func OrEmpty(text *string) string {
 	return *text
 }
 
+// OpenURL is the access of a source that takes requests at /in/NAME, although anybody could feed it.
+var OpenURL = map[string]any{"path_token": ""}
+
 // CreateToken creates a token through the API, and returns its value.
 func CreateToken(t *testing.T, i *Instance, token map[string]any) string {
 	t.Helper()

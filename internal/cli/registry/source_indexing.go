@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/inboxd/inboxd/client"
@@ -27,10 +28,11 @@ func (cmd *sourcesIndex) Run(ctx context.Context, c *cli.IO, api *client.Client)
 
 // printLookupKeys prints a source's lookup keys, and how far its stored messages are indexed.
 func printLookupKeys(ctx context.Context, w io.Writer, api *client.Client, source client.Source) {
-	if len(source.LookupKeys) == 0 {
+	keys := slices.Concat(source.LookupKeys, source.SheetLookupKeys)
+	if len(keys) == 0 {
 		return
 	}
-	fmt.Fprintf(w, "\nLookup keys: %s\n", cli.Untrusted(strings.Join(source.LookupKeys, " ")))
+	fmt.Fprintf(w, "\nLookup keys: %s\n", cli.Untrusted(strings.Join(keys, " ")))
 	i, err := client.Read[client.Indexing](api.GetIndexing(ctx, source.Name))
 	counts := fmt.Sprintf("%s, %d of them with a value", cli.Counted(int(i.Examined), "message", "messages"),
 		i.WithValues)

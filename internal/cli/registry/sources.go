@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/netip"
 	"net/url"
+	"path"
 	"strconv"
 	"strings"
 
@@ -163,10 +164,10 @@ type sourceFlags struct {
 	OutcomeDays    *int     `placeholder:"N" help:"Number of days to keep delivery results and failed attempts. Must be at least --message-days."`
 	KeyDays        *int     `placeholder:"N" help:"Number of days for which a repeated message is recognised as a duplicate. Must be at least --outcome-days."`
 
-	LookupKeys   []string `name:"lookup-key" aliases:"lookup-keys" sep:"none" placeholder:"TEMPLATE" xor:"lookup" help:"A value by which inboxd lookup finds the source's messages, such as {json:data.object.metadata.order_id}. Repeat the flag for several keys. The list replaces the previous one. inboxd providers show suggests keys."`
-	NoLookupKeys bool     `xor:"lookup" help:"Remove the lookup keys."`
+	LookupKeys   []string `name:"lookup-key" aliases:"lookup-keys" sep:"none" placeholder:"TEMPLATE" xor:"lookup" help:"A value by which inboxd lookup finds the source's messages, such as {json:data.object.metadata.order_id}. Repeat the flag for several keys. They add to the sheet's keys, and replace the previous list."`
+	NoLookupKeys bool     `xor:"lookup" help:"Remove the source's own lookup keys."`
 
-	TenantKey *string `allowempty:"" placeholder:"TEMPLATE" help:"Where a message names its tenant, such as {header:X-Shopify-Shop-Domain}. A handler's --tenant-rate applies to each tenant. An empty value removes it."`
+	TenantKey *string `allowempty:"" placeholder:"TEMPLATE" help:"Where a message names its tenant, such as {header:X-Shopify-Shop-Domain}. A handler's --tenant-rate applies to each tenant. A new source gets its sheet's key. An empty value means none."`
 
 	IgnoreUnrouted []string `sep:"none" placeholder:"GLOB" xor:"unrouted" help:"Don't warn when no handler subscribes to messages of this type. Repeat the flag for several types. The list replaces the previous one."`
 	ReportUnrouted bool     `xor:"unrouted" help:"Clear the --ignore-unrouted list, so that all messages without a handler are reported again."`
@@ -180,9 +181,9 @@ type sourceFlags struct {
 	CredentialsFile string `placeholder:"F" help:"JSON file with the credentials for the source's message queue, in the API's format; - reads standard input. The content {} removes them."`
 
 	From          []string `placeholder:"CIDR,…" help:"Accept requests only from these networks and IP addresses. The value any removes the restriction."`
-	NewPathToken  bool     `xor:"path-token" help:"Generate a secret token that must be the last segment of the source's URL. It is printed only once."`
+	NewPathToken  bool     `xor:"path-token" help:"Generate a secret token that must be the last segment of the source's URL. It is printed only once. A new source that anybody could feed gets one by default."`
 	PathTokenFile string   `xor:"path-token" placeholder:"F" help:"File with a secret token that must be the last segment of the source's URL; - reads standard input."`
-	NoPathToken   bool     `xor:"path-token" help:"Stop requiring a secret token in the source's URL."`
+	NoPathToken   bool     `xor:"path-token" help:"Require no secret token in the source's URL, even if anybody could then send it events."`
 	Username      *string  `allowempty:"" placeholder:"U" help:"Require HTTP basic authentication with this user name. An empty value turns it off."`
 	PasswordFile  string   `placeholder:"F" help:"File that contains the password for HTTP basic authentication; - reads standard input."`
 	Overlap       *string  `placeholder:"D" help:"How long the old path token or password stays valid after you replace it. The default is 24h."`
@@ -242,11 +243,14 @@ func (f *sourceFlags) printSource(
 		c.Warn(*now.SecretWarning)
 	}
 	shown := sourceWithPath{Source: now}
-	if f.NewPathToken {
+	switch {
+	case f.NewPathToken:
 		shown.Path = "/in/" + now.Name + "/" + *access.PathToken
 		if now.URL != nil {
 			shown.URL = new(strings.TrimSuffix(*now.URL, inbox.HiddenPart) + *access.PathToken)
 		}
+	case now.Access.PathToken && now.URL != nil && !strings.HasSuffix(*now.URL, inbox.HiddenPart):
+		shown.Path = "/in/" + now.Name + "/" + path.Base(*now.URL) // the server has generated the token
 	}
 	return remote.Show(c, shown, func(w io.Writer) {
 		sourceTable(w, []client.Source{now})
@@ -254,7 +258,9 @@ func (f *sourceFlags) printSource(
 		if shown.Path != "" {
 			fmt.Fprintf(w, "The path token is shown only once. The URL's path ends in %s\n", shown.Path)
 		}
-		printLookupKeys(ctx, w, api, now)
+		if len(now.LookupKeys) > 0 {
+			printLookupKeys(ctx, w, api, now)
+		}
 		printSheetWarnings(w, now)
 	})
 }

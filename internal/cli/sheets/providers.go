@@ -130,9 +130,9 @@ func (cmd *providersShow) Run(c *cli.IO) error {
 				{"ordering_key", v.OrderingKey},
 				{"parent_key", v.ParentKey},
 				{"biz_key", bizKey},
-				{"suggested --lookup-key", strings.Join(v.LookupKeys, " ")},
+				{"lookup keys", strings.Join(v.LookupKeys, " ")},
 				{"same id, different body", v.Duplicate},
-				{"suggested --tenant-key", v.TenantKey},
+				{"tenant key", v.TenantKey},
 				{"--as-provider", v.AsProvider},
 			} {
 				if part[1] != "" {

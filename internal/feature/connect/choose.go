@@ -102,7 +102,7 @@ func Choose(catalog *providers.Catalog, source inbox.Source) (Plan, error) {
 		scheme:  scheme,
 		setup:   setup,
 		hasKey:  hasKey,
-		Source:  slices.Concat(variant(p, v), pathToken(scheme), keys(&source, v), gapCheck(p, &source)),
+		Source:  slices.Concat(variant(p, v), pathToken(scheme, catalog.Exposure(&source)), gapCheck(p, &source)),
 		Handler: slices.Concat(asProvider(scheme), ordering(hasKey, spans, setup.OrderNeeds), recovery(),
 			checkAnswer(scheme)),
 	}, nil
@@ -131,33 +131,17 @@ func variant(p *providers.Provider, v providers.Variant) []Choice {
 	return []Choice{c}
 }
 
-func pathToken(scheme resign.Scheme) []Choice {
+func pathToken(scheme resign.Scheme, exposure providers.Exposure) []Choice {
 	c := Choice{Setting: PathToken, Value: true}
 	switch {
 	case scheme.Kind == resign.Nothing:
 		c.Reason = "The provider sends no signature, password or token, so the URL must be secret."
-	case scheme.NeedsPathToken:
+	case scheme.NeedsPathToken, exposure != providers.NotExposed:
 		c.Reason = "The sheet asks for a secret URL, because the signature alone doesn't stop every forgery."
 	default:
 		return nil
 	}
 	return []Choice{c}
-}
-
-func keys(source *inbox.Source, v providers.Variant) (choices []Choice) {
-	if len(source.LookupKeys) == 0 && len(v.LookupKeys) > 0 {
-		choices = append(choices, Choice{
-			Setting: "lookup_keys", Value: v.LookupKeys,
-			Reason: "inboxd lookup finds events by the values that the sheet suggests.",
-		})
-	}
-	if source.TenantKey == "" && v.TenantKey != "" {
-		choices = append(choices, Choice{
-			Setting: "tenant_key", Value: v.TenantKey,
-			Reason: "Accounts that share the source are told apart.",
-		})
-	}
-	return choices
 }
 
 func gapCheck(p *providers.Provider, source *inbox.Source) []Choice {

@@ -23,10 +23,9 @@ func TestChoose(t *testing.T) {
 		want   string // an empty value means that there is no such choice
 	}{
 		{"ordered", source{Provider: "stripe"}, "ordering=key when_parked=skip as_provider=on breaker_failures=10"},
-		{"keys", source{Provider: "stripe"}, "lookup_keys=on tenant_key={json:account} path_token= on_gap=off"},
+		{"keys", source{Provider: "stripe"}, "lookup_keys= tenant_key= path_token= on_gap=off"},
 		{"the answer's body counts", source{Provider: "alipay"}, "check_answer=on"},
 		{"only the status counts", source{Provider: "adyen"}, "check_answer="},
-		{"own keys", source{Provider: "stripe", TenantKey: "a", LookupKeys: []string{"b"}}, "tenant_key= lookup_keys="},
 		{"API key", source{Provider: "stripe", APIKey: "k", OnGap: inbox.OnGapReport}, "on_gap=report"},
 		{"replaced default", source{Provider: "shopify"}, "variant=deliveries-by-order"},
 		{"chosen variant", source{Provider: "stripe", Variant: "v1"}, "variant=v1"},

@@ -22,7 +22,7 @@ func choosesPathToken(t *testing.T, catalog *providers.Catalog, source inbox.Sou
 	return slices.ContainsFunc(plan.Source, func(c connect.Choice) bool { return c.Setting == connect.PathToken })
 }
 
-// A source gets a path token exactly if it verifies nothing, or if its warnings recommend one.
+// A source gets a path token exactly if anybody could feed it, or if its warnings recommend one.
 func TestPathTokenOfBuiltInSheets(t *testing.T) {
 	t.Parallel()
 	catalog, err := providers.Embedded()
@@ -51,7 +51,7 @@ func TestPathTokenOfBuiltInSheets(t *testing.T) {
 				source := inbox.Source{Provider: name, Variant: variant, Settings: []byte(settings)}
 				scheme, _ := catalog.ResignScheme(&source)
 				recommended := strings.Contains(strings.Join(catalog.Warnings(&source), " "), "path token")
-				want := recommended || scheme.Kind == resign.Nothing
+				want := recommended || scheme.Kind == resign.Nothing || catalog.Exposure(&source) != providers.NotExposed
 				if got := choosesPathToken(t, catalog, source); got != want {
 					t.Errorf("%s %s %s: path token = %t, want %t", name, variant, settings, got, want)
 				}

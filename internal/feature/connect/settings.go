@@ -11,8 +11,6 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-const keepQuery = "keep_query"
-
 // ExpandConfig replaces a word that stands for all values of a config by their list, which every release understands.
 // The catalog may be nil.
 func ExpandConfig(catalog *providers.Catalog, source *inbox.Source) {

@@ -172,7 +172,7 @@ func (r *Reporter) describe() tally.Instance {
 	defer r.mu.Unlock()
 
 	if r.self.Name == "" {
-		r.self = tally.Instance{Name: r.Name, Roles: r.Roles, StartedAt: now}
+		r.self = tally.Instance{Name: r.Name, Roles: r.Roles, StartedAt: now, SheetKeys: true}
 	}
 	if known := &r.self.Faults; known.Version != 0 &&
 		!(slices.Equal(known.Sources, faults.Sources) && slices.Equal(known.Handlers, faults.Handlers)) {

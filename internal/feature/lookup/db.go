@@ -75,6 +75,32 @@ func (db *DB) Start(ctx context.Context, source int64) (Indexing, error) {
 	return db.Indexing(ctx, source)
 }
 
+// startForSheet changes no row if another leader has done so, and the snapshot doesn't show that yet.
+const startForSheet = `
+UPDATE source SET indexed_sheet_keys = @keys WHERE id = @source AND indexed_sheet_keys <> @keys
+RETURNING start_lookup_indexing(id)`
+
+// startForSheet indexes all stored messages of a source again, and notes the sheet's keys for which it does so.
+func (db *DB) startForSheet(ctx context.Context, source int64, keys []string) error {
+	args := pgx.StrictNamedArgs{"source": source, "keys": append([]string{}, keys...)}
+	if _, err := db.pool.Exec(ctx, startForSheet, args); err != nil {
+		return fmt.Errorf("start indexing the sheet's lookup keys: %w", pg.MapError(err))
+	}
+	return nil
+}
+
+const hasOlderInstance = `
+SELECT EXISTS (SELECT FROM instance
+               WHERE reported_at > now() - interval '1 minute' AND NOT state @> '{"sheet_keys": true}')`
+
+// hasOlderInstance reports whether a running instance reads only the lookup keys that a source lists itself.
+func (db *DB) hasOlderInstance(ctx context.Context) (has bool, _ error) {
+	if err := db.pool.QueryRow(ctx, hasOlderInstance).Scan(&has); err != nil {
+		return false, fmt.Errorf("look for instances of earlier releases: %w", pg.MapError(err))
+	}
+	return has, nil
+}
+
 // readInserts lists the transactions that are storing messages, or those of @among that still are.
 const readInserts = `
 SELECT coalesce(array_agg(virtualtransaction), '{}') FROM pg_locks

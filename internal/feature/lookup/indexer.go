@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -32,11 +33,14 @@ const (
 // Indexer indexes stored messages while this instance is the leader. Each step is one transaction, so another leader
 // continues where it has stopped. All fields except Logger are required.
 type Indexer struct {
-	DB      *DB
-	Sources Sources
-	Catalog *providers.Catalog
-	Leading func() bool
-	Logger  zerolog.Logger
+	DB       *DB
+	Sources  Sources
+	Catalog  *providers.Catalog
+	Snapshot func() *inbox.Snapshot
+	Leading  func() bool
+	Logger   zerolog.Logger
+
+	startedBesideOlder []int64 // ids of sources; only Turn accesses it
 }
 
 // Run indexes until ctx is done. It pauses for as long as it has worked, which leaves the database to the messages.
@@ -56,8 +60,11 @@ func (x *Indexer) Run(ctx context.Context) error {
 // Turn runs one step of each unfinished indexing, and reports whether any has advanced.
 func (x *Indexer) Turn(ctx context.Context) (advanced bool, err error) {
 	read, cancel := context.WithTimeout(ctx, stepTimeout)
+	started := x.followSheets(read)
 	unfinished, err := x.DB.Unfinished(read)
 	cancel()
+
+	err = errors.Join(started, err)
 	for i := range unfinished {
 		failure := x.step(ctx, &unfinished[i])
 		advanced = advanced || failure == nil
@@ -68,6 +75,36 @@ func (x *Indexer) Turn(ctx context.Context) (advanced bool, err error) {
 	return advanced, err
 }
 
+// followSheets starts the indexing of each source whose sheet has other keys than its stored messages were indexed by.
+// That covers a new release, an edited sheet, and a change of the source's provider or variant.
+//
+// An instance of 0.4.7 stores messages without those keys. While one runs, the indexing starts without being noted, so
+// that it starts again when that instance has gone.
+func (x *Indexer) followSheets(ctx context.Context) error {
+	hasOlder := sync.OnceValues(func() (bool, error) { return x.DB.hasOlderInstance(ctx) })
+	for _, source := range x.Snapshot().Sources {
+		keys := x.Catalog.SheetLookupKeys(source)
+		if slices.Equal(keys, source.IndexedSheetKeys) {
+			continue
+		}
+
+		older, err := hasOlder()
+		switch {
+		case err != nil:
+		case !older:
+			err = x.DB.startForSheet(ctx, source.ID, keys)
+		case !slices.Contains(x.startedBesideOlder, source.ID):
+			if _, err = x.DB.Start(ctx, source.ID); err == nil {
+				x.startedBesideOlder = append(x.startedBesideOlder, source.ID)
+			}
+		}
+		if err != nil {
+			return fmt.Errorf("source %s: %w", source.Name, err)
+		}
+	}
+	return nil
+}
+
 func (x *Indexer) step(ctx context.Context, i *Indexing) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -76,7 +113,8 @@ func (x *Indexer) step(ctx context.Context, i *Indexing) error {
 		return err
 	}
 	source = x.Sources.ResolveSource(source)
-	mayDecrypt := slices.ContainsFunc(source.LookupKeys, func(key string) bool { return strings.Contains(key, "opened:") })
+	keys := x.Catalog.StoredLookupKeys(source)
+	mayDecrypt := slices.ContainsFunc(keys, func(key string) bool { return strings.Contains(key, "opened:") })
 	if mayDecrypt && source.SecretFault != "" {
 		return errors.New(source.SecretFault) // the step would delete the values that it can't read
 	}
@@ -85,11 +123,11 @@ func (x *Indexer) step(ctx context.Context, i *Indexing) error {
 			return err
 		}
 	}
-	page, err := x.DB.page(ctx, i, len(source.LookupKeys) > 0)
+	page, err := x.DB.page(ctx, i, len(keys) > 0)
 	if err != nil {
 		return err
 	}
-	read, _ := x.Catalog.LookupKeys(source) // as Reader does
+	read, _ := x.Catalog.KeyReader(source, keys) // as Reader does
 	for n := range page {
 		page[n].LookupValues = read(&page[n])
 	}

@@ -28,6 +28,13 @@ func newFixture(t *testing.T, keys ...string) *fixture {
 	}
 	f := &fixture{Fixture: storetest.New(t), reader: &lookup.Reader{Catalog: catalog}}
 	f.indexer = &lookup.Indexer{DB: lookup.NewDB(f.DB.Pool()), Sources: f.DB, Catalog: catalog}
+	f.indexer.Snapshot = func() *inbox.Snapshot {
+		sources, err := f.DB.Sources(t.Context())
+		if err != nil {
+			t.Error(err)
+		}
+		return &inbox.Snapshot{Sources: sources}
+	}
 	f.setKeys(t, keys...)
 	return f
 }

@@ -29,7 +29,7 @@ func (r *Reader) Values(source *inbox.Source, m *inbox.Message) []inbox.LookupVa
 	if c.source != source {
 		// A key that has become invalid with another sheet must not refuse a message. The API reports it at the next
 		// change of the source.
-		c.read, _ = r.Catalog.LookupKeys(source)
+		c.read, _ = r.Catalog.KeyReader(source, r.Catalog.AllLookupKeys(source))
 		c.source = source
 		c.hasParents = r.Catalog.OwnKey(source) != nil
 		r.bySource.Store(source.ID, c)

@@ -154,7 +154,7 @@ ON CONFLICT DO NOTHING`
                         AND h.replay_no = o.replay_no)
 ), indexing AS MATERIALIZED (
     SELECT start_lookup_indexing(source_id, min(id), max(id) + 1) FROM wanted
-    WHERE source_id IN (SELECT id FROM source WHERE lookup_keys <> '{}')
+    WHERE source_id IN (SELECT id FROM source WHERE lookup_keys <> '{}' OR indexed_sheet_keys <> '{}')
     GROUP BY source_id ORDER BY source_id
 )
 SELECT id FROM wanted, (SELECT count(*) FROM indexing) AS i ORDER BY id`

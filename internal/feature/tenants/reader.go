@@ -23,9 +23,7 @@ type compiled struct {
 
 // compile reads a tenant key like a lookup key, which can use the same places.
 func compile(catalog *providers.Catalog, source *inbox.Source) (compiled, error) {
-	asLookup := *source
-	asLookup.LookupKeys = []string{source.TenantKey}
-	read, err := catalog.LookupKeys(&asLookup)
+	read, err := catalog.KeyReader(source, []string{source.TenantKey})
 	return compiled{source, read}, err
 }
 

@@ -12,6 +12,8 @@ type Instance struct {
 
 	StartedOffline bool `json:"started_offline,omitempty"` // its first report has failed
 
+	SheetKeys bool `json:"sheet_keys,omitempty"` // it reads the sheets' lookup keys, as every release since 0.5.0 does
+
 	// Keys has the fingerprints of the encryption keys. It is nil if the instance's release doesn't report them.
 	Keys []string `json:"keys"`
 

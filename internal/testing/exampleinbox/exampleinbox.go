@@ -52,7 +52,7 @@ func Start() *Instance {
 	i.api = must(client.New(i.URL, i.Token))
 	i.awaitReady()
 	must(client.Read[client.Source](i.api.CreateSource(ctx, client.NewSource{
-		Name: "shop", Provider: "none",
+		Name: "shop", Provider: "none", Access: &client.Access{PathToken: new("")},
 		Settings: new(json.RawMessage(`{"message_id": "{json:id}", "message_type": "{json:type}"}`)),
 	})))
 	return i
