@@ -45,8 +45,8 @@ func TestProvidersPage(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ name, want string }{
-		{"shopify", " --variant deliveries-by-order --secret-file secret.txt\n"},
-		{"shopify", "cover header:X-Shopify-Webhook-Id, header:X-Shopify-Topic.\n"}, // of that variant
+		{"shopify", "/webhooks --secret-file secret.txt\n"},
+		{"shopify", "cover header:X-Shopify-Webhook-Id, header:X-Shopify-Topic.\n"}, // of the default variant
 		{"supabase", " --variant db-webhook-header "},
 		{"paypal", "The [signature](#unsigned-parts) doesn't protect the body.\n"},
 		{"veeqo", "- The body [isn't signed](#unsigned-parts).\n- Fetch the order"},

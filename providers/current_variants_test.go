@@ -1,6 +1,8 @@
 package providers_test
 
 import (
+	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +16,10 @@ func TestReplacedVariantsAreHidden(t *testing.T) {
 	catalog := embedded(t)
 	for _, name := range catalog.Names() {
 		p, _ := catalog.Provider(name)
+		shown, err := json.Marshal(p.Current())
+		if err != nil {
+			t.Fatal(err)
+		}
 		_, refusal := catalog.Configure(&inbox.Source{Provider: name, Variant: "unknown"})
 		_, choices, _ := strings.Cut(refusal.Error(), "variants are: ")
 
@@ -22,6 +28,19 @@ func TestReplacedVariantsAreHidden(t *testing.T) {
 			isOffered := slices.Contains(strings.Split(choices, ", "), v.Name)
 			if isCurrent := v.ReplacedBy == ""; isListed != isCurrent || isOffered != isCurrent {
 				t.Errorf("%s: %q is listed: %t, and offered by an error: %t", name, v.Name, isListed, isOffered)
+			}
+			if v.ReplacedBy == "" {
+				continue
+			}
+
+			// A name such as "events" is also a word, unless it follows "variant".
+			before := `[Vv]ariants? ([\w-]+(,| and| or) )*`
+			if strings.Contains(v.Name, "-by-") {
+				before = `[ "]`
+			}
+			mention := regexp.MustCompile(before + regexp.QuoteMeta(v.Name) + `[^\w-].{0,40}`)
+			if found := mention.FindAll(shown, -1); found != nil {
+				t.Errorf("%s names the replaced variant %s: %q", name, v.Name, found)
 			}
 		}
 	}

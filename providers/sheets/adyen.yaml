@@ -35,9 +35,6 @@ facts:
     - >-
       Detail: Adyen doesn't sign REPORT_AVAILABLE and some other event codes.
     - >-
-      Detail: Variant platform gives account holders, balance accounts, payment instruments and tokens no ordering key,
-      and the notifications of classic platforms no type.
-    - >-
       Detail: The dispute webhooks of balance platforms have no event time. The classic platforms' fund transfers have
       no key.
   checked:

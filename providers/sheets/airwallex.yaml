@@ -20,9 +20,6 @@ facts:
     - >-
       Detail: Some documented events, such as those of balances and accounts, have no created_at. They may have no
       event time.
-    - >-
-      Detail: Variant original doesn't order payment attempts with their intent or invoices with their subscription. It
-      gives wallet transfers, conversions and Issuing no ordering key.
   sources: [airwallex.com/docs/developer-tools/webhooks, "@airwallex/node-sdk"]
 
 variants:

@@ -20,10 +20,8 @@ facts:
       Detail: A notify_id becomes invalid when inboxd has answered. An older app that checks it with notify_verify
       must verify only the signature instead.
     - >-
-      Detail: Variant original gives agreements no ordering key or event time, and messages to the application gateway
-      (msg_method) no type. These messages have no event time in either variant.
-    - >-
       Detail: The retries follow after 4 min, 10 min, 10 min, 1 h, 2 h, 6 h and 15 h.
+    - "Detail: Messages to the application gateway (msg_method) have no event time."
   sources: [alipay-sdk for Node.js, opendocs.alipay.com]
 
 variants:

@@ -21,8 +21,6 @@ facts:
       {"ordering_key": ["{payload:notification.subject.transaction.order-id}",
       "{payload:notification.subject.dispute.transaction.order-id}",
       "{payload:notification.subject.subscription.id}"]}. Notifications without these fields then have no ordering key.
-    - >-
-      Detail: Variant original gives only subscriptions, transactions and disputes an ordering key.
   checked:
     date: 2026-12-26
     against:

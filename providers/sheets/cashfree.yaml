@@ -20,9 +20,6 @@ facts:
     - A subscription's refund doesn't name the subscription, so it isn't ordered with the subscription or its payments.
     - >-
       Detail: Cashfree accepts only the status 200.
-    - >-
-      Detail: Variant original gives only payments and refunds an ordering key. Variant by-resource adds disputes,
-      subscriptions, settlements and payouts.
   sources: [cashfree-pg-sdk-nodejs, cashfree.com/docs/api-reference/webhooks]
 
 variants:

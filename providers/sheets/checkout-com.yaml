@@ -20,9 +20,7 @@ facts:
       The authorization relay for issued cards expects your decision in the answer, so keep it at the app's own URL.
     - >-
       Detail: Events for a failed authentication have been seen with invalid JSON. Their id is the hash of the body.
-    - >-
-      Detail: Variants cko and authorization give authentications and Issuing disputes no ordering key. Other events
-      without data.id have none in any variant.
+    - "Detail: Events without data.id have no ordering key, except authentications and Issuing disputes."
   sources: [checkout.com/docs/workflows, checkout-sdk-node]
 
 variants:

@@ -19,9 +19,6 @@ facts:
       repeats them all, and the gap check can't be used.
     - >-
       Detail: A request contains up to 250 events. inboxd stores each as a message, in one transaction.
-    - >-
-      Detail: Variant original orders subscriptions.payment_created with the payment instead of the subscription, and
-      gives billing requests and instalment schedules no ordering key.
   checked:
     date: 2026-12-26
     against:

@@ -13,9 +13,6 @@ facts:
     - >-
       Variant by-payment orders a transaction with its disputes. A payment request isn't ordered with its transaction,
       which doesn't exist yet at the request's first events.
-    - >-
-      Detail: Variant original gives only payment requests an ordering key. Variant by-resource adds transactions and
-      disputes.
   sources: [docs.klarna.com/klarna-network-distribution, klarna/SAP-Commerce-klarna-payments]
 
 variants:

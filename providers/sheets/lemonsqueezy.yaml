@@ -11,11 +11,7 @@ facts:
     - >-
       A payment may be late after a change of its subscription, or the reverse. Use --late mark, because hold would
       park it.
-    - >-
-      Variant by-customer orders all of a customer's orders, subscriptions, payments and license keys together. In the
-      other variants, an order isn't ordered with the subscription or the license key that it creates.
-    - >-
-      Detail: Variant subscriptions orders a subscription's payments with its other events.
+    - All of a customer's orders, subscriptions, payments and license keys are ordered together.
   sources: [lmsqueezy/laravel, docs.lemonsqueezy.com/help/webhooks]
   checked:
     date: 2026-12-26

@@ -29,8 +29,7 @@ facts:
     - >-
       Detail: Only confirmations and validation requests have an event time.
     - >-
-      Detail: The default variant is url-token-products. Variants url-token and unsigned give no type to the callbacks
-      of B2B Express Checkout, Ratiba and Bill Manager.
+      Detail: Variant unsigned gives no type to the callbacks of B2B Express Checkout, Ratiba and Bill Manager.
   sources:
     - safaricom/mpesa-php-sdk
     - safaricom/mpesa_c2b_php_confirmation_validation

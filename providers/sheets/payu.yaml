@@ -10,7 +10,7 @@ facts:
   sure: verified
   retries: for 72 h in Europe. Retries in India aren't documented
   pitfalls:
-    - In India, never fulfil one txnid twice. Avoid variant india, which can turn one payment into several messages.
+    - In India, never fulfil one txnid twice.
     - In India, webhooks for refunds, disputes and mandates are signed differently or not at all, and are refused.
     - PayU in Latin America isn't supported, because it reformats the amount that it signs.
     - Europe repeats notifications of the same status.

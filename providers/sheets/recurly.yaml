@@ -27,11 +27,7 @@ facts:
     - >-
       Detail: XML notifications have no event time. Those of items have no ordering key.
     - >-
-      Detail: If an XML notification lacks the header Recurly-Notification-Id, each retry is delivered. Only variant xml
-      treats it as a duplicate of any earlier notification with the same body.
-    - >-
-      Detail: Variant xml-keys gives no ordering key to gift cards, to external subscriptions, and to most changes of
-      charge invoices and credit invoices, such as a paid invoice. Variant xml gives none at all.
+      Detail: If an XML notification lacks the header Recurly-Notification-Id, each retry is delivered.
   sources: [recurly-client-go, docs.recurly.com]
   checked:
     date: 2026-12-26

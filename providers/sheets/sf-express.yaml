@@ -20,9 +20,6 @@ facts:
       Detail: Third parties have seen a msgDigest, but no known documentation describes it.
     - >-
       In the other variants a whole push is one message. It can be about several waybills, so pushes aren't ordered.
-    - >-
-      Detail: Variant url-token with items.split has the keys of by-waybill but other ids, and refuses pushes without
-      routes.
   sources: [SF's document RoutePushService]
 
 variants:

@@ -23,8 +23,6 @@ facts:
       same order_id, and use the settings {"ordering_key": ["{json:data.object.payment.order_id}", "{json:data.id}"]}.
       Refunds and disputes may then overtake their payment, and the events of a booking or vendor lose their order.
     - >-
-      Detail: Variant original gives each event of a booking or a vendor a different ordering key.
-    - >-
       Detail: Square's examples of payout events are dated 1970. Such events have no event time.
   checked:
     date: 2026-12-26

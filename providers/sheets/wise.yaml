@@ -17,8 +17,8 @@ facts:
     - >-
       Relayed authorisation of issued cards expects your decision in the answer, so keep it at the app's own URL.
     - >-
-      Detail: Variant original gives payout failures, card transactions and card orders no ordering key. Other events
-      without data.resource.id have none in any variant.
+      Detail: Events without data.resource.id have no ordering key, except payout failures, card transactions and card
+      orders.
   sources: [transferwise/digital-signatures-examples, docs.wise.com]
 path_token: true
 warnings:

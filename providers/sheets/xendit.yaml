@@ -25,9 +25,6 @@ facts:
       same reference_id, or each invoice the same external_id, and use the settings {"ordering_key":
       ["{json:data.reference_id}", "{json:external_id}", "{json:data.id}", "{json:data.payment_id}", "{json:id}"]}.
       Refunds, disputes and cycles without that reference may then overtake their payment, invoice or plan.
-    - >-
-      Detail: Variant token gives payments of version 3, payment sessions and payment tokens no keys, and doesn't order
-      cycles with their plan. Its event time of an invoice is the invoice's creation time.
   sources:
     - docs.xendit.co/webhook
     - docs.xendit.co/apidocs/payment-status-callback-webhook
