@@ -3,18 +3,23 @@ package api
 import (
 	"context"
 	"reflect"
+	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
 )
 
-// This file has the job that restores a handler's order.
+// This file has the job that restores a handler's order, and the alternative to it.
+
+// maxWithheldNumbers limits the numbers that a response gives for one type and reason.
+const maxWithheldNumbers = 500
 
 func (s *server) checkRepair(in *NewJob, f *inbox.Filter) error {
-	only := JobFilter{Handler: in.Filter.Handler, OutOfOrder: in.Filter.OutOfOrder}
+	only := JobFilter{Handler: in.Filter.Handler, OutOfOrder: in.Filter.OutOfOrder, MessageType: in.Filter.MessageType}
 	hasOnlyHandler := f.HandlerID != 0 && in.ToHandler == nil && reflect.DeepEqual(in.Filter, only)
 	if in.Action != NewJobActionReplay || !hasOnlyHandler {
-		return invalid("filter.out_of_order", "requires the action replay and handler, and takes no other filter")
+		return invalid("filter.out_of_order",
+			"requires the action replay and handler, and takes no other filter than message_type")
 	}
 	if s.pool() == nil {
 		return conflict("This instance can't restore an order.")
@@ -25,6 +30,7 @@ func (s *server) checkRepair(in *NewJob, f *inbox.Filter) error {
 // repair is what the response says of such a job.
 type repair struct {
 	messages []string
+	withheld []WithheldEvents
 	hint     *string
 }
 
@@ -35,18 +41,55 @@ func (s *server) chooseRepair(ctx context.Context, job *inbox.Job) (chosen repai
 	if err != nil {
 		return chosen, err
 	}
-	keys := orderbreak.OwnKeysOf(s.cfg.Catalog, sources)
-	messages, more, err := orderbreak.ToResend(ctx, s.pool(), keys, job.Filter.Within, job.Filter.HandlerID)
+	request := orderbreak.Request{
+		Handler: job.Filter.HandlerID, Within: job.Filter.Within, Repeats: orderbreak.RepeatsOf(s.cfg.Catalog, sources),
+	}
+	for glob := range strings.SplitSeq(job.Filter.MessageType, ",") {
+		if glob := strings.TrimSpace(glob); glob != "" {
+			request.Types = append(request.Types, glob)
+		}
+	}
+	advice, err := orderbreak.ToResend(ctx, s.pool(), orderbreak.OwnKeysOf(s.cfg.Catalog, sources), request)
 	if err != nil {
 		return chosen, err
 	}
 
-	job.Filter = orderbreak.RepairFilter(job.Filter, messages)
-	for _, message := range messages {
-		chosen.messages = append(chosen.messages, inbox.FormatMessage(message))
+	job.Filter.MessageType = "" // here it has added messages, and must not narrow them
+	job.Filter = orderbreak.RepairFilter(job.Filter, advice.Messages)
+	chosen.messages = formatMessages(advice.Messages)
+	for _, w := range advice.Withheld {
+		chosen.withheld = append(chosen.withheld, WithheldEvents{
+			MessageType: w.Type, Count: len(w.Messages), Reason: string(w.Reason), Detail: w.Reason.Explain(),
+			Messages: formatMessages(w.Messages[:min(len(w.Messages), maxWithheldNumbers)]),
+		})
 	}
-	if more {
+	if advice.More {
 		chosen.hint = new("One repair may not be enough. Run it again when the handler has accepted these events.")
 	}
 	return chosen, nil
+}
+
+func formatMessages(messages []int64) (numbers []string) {
+	for _, message := range messages {
+		numbers = append(numbers, inbox.FormatMessage(message))
+	}
+	return numbers
+}
+
+// DismissOrder handles POST /handlers/{name}/order/dismiss.
+func (s *server) DismissOrder(
+	ctx context.Context, request DismissOrderRequestObject,
+) (DismissOrderResponseObject, error) {
+	h, err := s.cfg.Store.Handler(ctx, request.Name)
+	if err != nil {
+		return nil, orNotFound(err, "handler", request.Name)
+	}
+	if s.pool() == nil {
+		return nil, conflict("This instance keeps no record of broken orders.")
+	}
+
+	in := or(request.Body, OrderDismissal{})
+	by := withReason(actor(ctx), &Reason{Reason: in.Reason})
+	n, err := orderbreak.Dismiss(ctx, s.pool(), by, within(ctx), h, or(in.FoundUntil, Time{}).Time)
+	return DismissOrder200JSONResponse{Dismissed: n}, err
 }

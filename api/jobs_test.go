@@ -170,7 +170,7 @@ func TestJobsRefused(t *testing.T) {
 		{`{"action": "retry", "filter": {"failed": true}}`, "filter", api.ProblemInvalid},
 		{`{"action": "done", "filter": {"handler": "books", "waiting": true}}`, "filter.waiting", api.ProblemInvalid},
 		{
-			`{"action": "replay", "filter": {"handler": "books", "message_type": "a", "out_of_order": true}}`,
+			`{"action": "replay", "filter": {"handler": "books", "tenant": "a", "out_of_order": true}}`,
 			"filter.out_of_order", api.ProblemInvalid,
 		},
 		{`{"action": "replay", "filter": {"failed": false}}`, "filter", api.ProblemInvalid},

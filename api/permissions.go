@@ -77,6 +77,7 @@ var permissions = map[string]permission{
 	"ListBlockedKeys": {role: inbox.RoleRead, scoped: true},
 
 	"ListWaitingTenants": {role: inbox.RoleRead, scoped: true},
+	"DismissOrder":       {role: inbox.RoleOperate, scoped: true},
 	"ReleaseTenant":      {role: inbox.RoleOperate, scoped: true},
 
 	"TrySubscription": {role: inbox.RoleOperate, scoped: true, readOnly: true},

@@ -188,7 +188,7 @@ func (g *Gateway) markUnverifiable(sources []*inbox.Source) []*inbox.Source {
 func (g *Gateway) judge(sources []*inbox.Source, handlers []*inbox.Handler, vitals *inbox.Vitals) *doctor.Judge {
 	return &doctor.Judge{
 		Sources: g.sourcesOfAll(sources), Handlers: g.handlersOfAll(handlers), Vitals: vitals,
-		RefusedRatio: g.cfg.Settings.RefusedRatio, Secrets: advisor{g.checker(), g},
+		RefusedRatio: g.cfg.Settings.RefusedRatio, Secrets: advisor{g.checker(), g}, Sheets: g.catalog,
 	}
 }
 

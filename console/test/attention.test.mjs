@@ -65,6 +65,12 @@ test('a broken order stands above the notes, lists the events of its repair, and
   await waits.waitFor()
   await lookAround(page, 'attention-handler')
   await page.getByRole('button', { name: 'Send the newer ones again' }).click()
+  await page.getByRole('dialog').getByText('This sends nothing').waitFor()
+  const fact = page.getByRole('dialog').getByRole('checkbox', { name: type })
+  assert.equal(await fact.isChecked(), false)
+  assert.equal(await page.getByRole('dialog').locator('footer .primary').isDisabled(), true)
+  await lookAround(page, 'attention-withheld')
+  await fact.check()
   await page.getByRole('dialog').getByText('This sends 1 delivery').waitFor()
   await page.locator('dialog .caveats').getByText('An app that skips known event IDs ignores the repair').waitFor()
   const events = page.getByRole('dialog').getByRole('region', { name: 'Events to send' })
@@ -76,6 +82,19 @@ test('a broken order stands above the notes, lists the events of its repair, and
   await waits.waitFor({ state: 'detached' })
   await until(() => crm.received.length === 4)
   assert.match(crm.received[3].body, /active/)
+})
+
+test('a broken order is dismissed without a delivery', async t => {
+  const { inboxd, crm } = await withBrokenOrder(t)
+  const page = await open(t, inboxd, { token: await inboxd.token('operate'), at: '/handlers/crm' })
+  const waits = page.locator('header.top').getByText('To do')
+  await waits.waitFor()
+  await page.getByRole('button', { name: 'Events came out of order' }).click()
+  await page.getByRole('button', { name: 'Dismiss' }).click()
+  await page.locator('dialog .caveats').getByText('correct their objects in your app first').waitFor()
+  await page.getByRole('dialog').getByRole('button', { name: 'Dismiss' }).click()
+  await waits.waitFor({ state: 'detached' })
+  assert.equal(crm.received.length, 3)
 })
 
 test('errors come first, no warning is folded, and a kind of a later release gets a usable row', async t => {

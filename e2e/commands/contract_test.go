@@ -544,6 +544,8 @@ func tenantOperations(t *testing.T, w *rig.OperatorsWorld) {
 	w.Must(t, 204, "ReleaseTenant", "/handlers/fair/tenants/release", `{"tenant": "big", "reason": "a test"}`)
 	w.Must(t, 409, "ReleaseTenant", "/handlers/fair/tenants/release", `{"tenant": "small"}`)
 	w.Must(t, 409, "ReleaseTenant", "/handlers/books/tenants/release", `{"tenant": "big"}`)
+	w.Must(t, 200, "DismissOrder", "/handlers/books/order/dismiss", `{"reason": "a test"}`)
+	w.Must(t, 404, "DismissOrder", "/handlers/x/order/dismiss", "")
 	w.Must(t, 404, "ReleaseTenant", "/handlers/x/tenants/release", `{"tenant": "big"}`)
 }
 

@@ -37,7 +37,7 @@ func TestTheDryRunOfARepairListsItsEvents(t *testing.T) {
 	i.Expect(t, 0, "replay evt_000")
 	awaitOutcomes(events + 1)
 
-	repair := strings.Fields("replay --handler app --out-of-order --dry-run")
+	repair := strings.Fields("replay --handler app --out-of-order --type customer.subscription.updated --dry-run")
 	stdout, stderr := i.Say(t, 0, repair...)
 	var listed []string
 	for word := range strings.FieldsSeq(stdout) {
@@ -48,7 +48,7 @@ func TestTheDryRunOfARepairListsItsEvents(t *testing.T) {
 	if len(listed) != events-1 || listed[0] != "evt_001" || listed[events-2] != "evt_101" {
 		t.Errorf("the dry run lists %q, want the newer events in their order", listed)
 	}
-	rig.WantTexts(t, "the dry run", stderr, "siblings", "erased", "skips known event IDs", "without --dry-run")
+	rig.WantTexts(t, "the dry run", stderr, "done again", "skips known event IDs", "without --dry-run")
 
 	var plan client.JobPlan
 	stdout, _ = i.Say(t, 0, append(repair, "--json")...)

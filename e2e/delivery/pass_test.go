@@ -75,7 +75,7 @@ func orderCommand(t *testing.T, i *rig.Instance) string {
 	t.Helper()
 	var f *client.Finding
 	i.Reported(t, "the handler has the finding", func() bool { f = orderFinding(t, i); return f != nil })
-	rig.WantTexts(t, "the finding", f.Effect, "repeats siblings")
+	rig.WantTexts(t, "the finding", f.Effect, "done again")
 	if len(f.Commands) != 1 {
 		t.Fatalf("the finding's commands are %q, want one", f.Commands)
 	}
@@ -91,6 +91,9 @@ func restoreOrder(t *testing.T, w *rig.World, i *rig.Instance, messages ...strin
 func resend(t *testing.T, w *rig.World, i *rig.Instance, command string, messages ...string) {
 	t.Helper()
 	before := w.Count(t, `SELECT count(*) FROM outcome`)
+	if len(messages) == 0 {
+		command += "; [ $? = 1 ]"
+	}
 	i.Shell(t, command)
 	awaitDone(t, w, before+len(messages))
 	const sent = `SELECT count(*) FROM outcome WHERE replay_no = 1 AND id::text = ANY ($1)`

@@ -54,7 +54,7 @@ func TestAFetchedEventBreaksTheOrder(t *testing.T) {
 			awaitLatest(0)
 			rig.Eventually(t, "the broken order is reported", isReported)
 
-			i.Expect(t, 0, "replay --handler app --out-of-order")
+			i.Expect(t, 0, "replay --handler app --out-of-order --type *")
 			awaitLatest(1)
 			rig.Eventually(t, "the finding ends", func() bool { return !isReported() })
 		})

@@ -1,5 +1,5 @@
 // The dialog that asks before the action of a finding.
-import type { JSX } from 'view'
+import { type JSX, useState } from 'view'
 import { call, type Schemas } from '../api'
 import { useWithHost } from '../handlers/host'
 import { ActionDialog } from '../lib/action-dialog'
@@ -13,20 +13,26 @@ import { textOf } from './action-texts'
 import { perform, type Run, request } from './actions'
 import { FindingDetails } from './finding-details'
 import { RepairEvents } from './repair-events'
+import { RepairFacts, withFacts } from './repair-facts'
 
 const sends = (p: Schemas['JobPlan']): string =>
-  `This sends ${plural({ count: p.deliveries, at_least: p.at_least }, 'delivery')} now, oldest first.`
+  p.deliveries === 0 && p.withheld?.length
+    ? 'This sends nothing, because all overwritten events are withheld.'
+    : `This sends ${plural({ count: p.deliveries, at_least: p.at_least }, 'delivery')} now, oldest first.`
 
 // Confirm says what will happen, and then the caveats. If it has no sentences for the action, it unfolds the API's.
 export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.Element {
-  const { action: a, subject, atHandler, findings, siblings, show, changed } = run
+  const { action, subject, atHandler, findings, siblings, show, changed } = run
   const withHost = useWithHost()
-  const job = a.operation === 'CreateJob' ? (a.body as Schemas['NewJob']) : undefined
+  const job = action.operation === 'CreateJob' ? (action.body as Schemas['NewJob']) : undefined
   const repairsOrder = job?.filter.out_of_order === true
+  const [facts, setFacts] = useState<string[]>([])
+  const a = repairsOrder ? withFacts(action, facts) : action
   const retry = job?.action === 'retry' ? job.filter : undefined
-  const dryRun = async () => job && (await request<Schemas['JobPlan']>(a, { dry_run: true }))
+  const dryRun = async () => job && { ...(await request<Schemas['JobPlan']>(a, { dry_run: true })), facts }
   // A repair chooses its events when it starts, and deleting the app's records of them takes a while.
-  const plan = useLoad(dryRun, '', repairsOrder ? 10000 : 0)
+  const plan = useLoad(dryRun, JSON.stringify(facts), repairsOrder ? 10000 : 0)
+  const isRepairReady = plan.data?.facts === facts && plan.data.deliveries > 0
   const repeats = useRetryNotes(retry && { filter: retry })
   const enablesSource = a.operation === 'ChangeSource' && a.body?.['enabled'] === true
   const source = useLoad(
@@ -44,7 +50,7 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
       title={`${a.label} at ${atHandler ? withHost(subject) : subject}?`}
       act={a.label}
       why={job !== undefined}
-      ready={repeats !== undefined && !(enablesSource && source.busy)}
+      ready={repeats !== undefined && !(enablesSource && source.busy) && (!repairsOrder || isRepairReady)}
       close={close}
       onAct={reason => perform(a, reason, show, changed).then(changed)}
     >
@@ -59,9 +65,10 @@ export function Confirm({ run, close }: { run: Run; close: () => void }): JSX.El
         <RetryNotes of={repeats} />
         {job && !repairsOrder ? <ReplayNotes to={recipientsOf(plan.data)} retry={retry} /> : null}
       </div>
+      {repairsOrder ? <RepairFacts withheld={plan.data?.withheld ?? []} ticked={facts} onChange={setFacts} /> : null}
       {plan.data?.messages?.length ? <RepairEvents numbers={plan.data.messages} /> : null}
       <FindingDetails of={findings} open={texts.includes(undefined)}>
-        <Command text={a.command} />
+        {facts.length === 0 ? <Command text={a.command} /> : null}
       </FindingDetails>
     </ActionDialog>
   )

@@ -42,6 +42,11 @@ export function textOf(a: Action, f: Finding, siblings: Finding[], source: Sourc
         does: 'inboxd fetches the missing events from the provider, and delivers them.',
         caveats: [mayOverwrite, 'If your app doesn’t need them, dismiss them instead.']
       }
+    case 'DismissOrder':
+      return {
+        does: 'inboxd stops reporting the events that have come out of order so far.',
+        caveats: ['Nothing is sent, so correct their objects in your app first.']
+      }
     case 'DismissGaps':
       return {
         does: 'inboxd stops reporting the events that are missing now, and any period that it couldn’t check.',
@@ -57,13 +62,8 @@ function jobText({ action, filter }: Schemas['NewJob'], f: Finding): ActionText 
     return { caveats: ['Correct the expression first. If the handler doesn’t need them, choose “This is intended”.'] }
   if (filter.out_of_order !== true) return undefined
 
-  const caveats = [
-    'Do this only if your app can take repeats. An app that skips known event IDs ignores the repair, so delete its ' +
-      'records of these events first.',
-    'The repair includes siblings with the same ordering key, such as the other refunds of a payment. It can’t send ' +
-      'erased messages.'
-  ]
-  const hasFurtherSteps = f.commands.length > 1
+  const caveats = ['An app that skips known event IDs ignores the repair, so delete its records of these events first.']
+  const hasFurtherSteps = f.commands.some(command => command.startsWith('inboxd messages get '))
   if (hasFurtherSteps) caveats.push('One key has too many messages for this repair. “Details” says what to do for it.')
   return { caveats }
 }

@@ -12,7 +12,15 @@ import { reasonLabel } from '../sources/refusal-reasons'
 type Action = Schemas['FindingAction']
 
 // The other actions change a setting, and need an admin.
-const operating = ['PingHandler', 'ResumeHandler', 'VerifyQuarantine', 'CreateJob', 'CreateGapCheck', 'DismissGaps']
+const operating = [
+  'PingHandler',
+  'ResumeHandler',
+  'VerifyQuarantine',
+  'CreateJob',
+  'CreateGapCheck',
+  'DismissGaps',
+  'DismissOrder'
+]
 export const allowed = (a: Action, me: Me): boolean => me.may(operating.includes(a.operation) ? 'operate' : 'admin')
 
 export const isRetry = (a: Action): boolean => a.operation === 'CreateJob' && a.body?.['action'] === 'retry'
@@ -55,7 +63,8 @@ function verified(all: Array<Schemas['Verified']>): JSX.Element {
 const results: Record<string, string> = {
   ResumeHandler: 'The handler was resumed.',
   CreateGapCheck: 'The gap check has started.',
-  DismissGaps: 'The missing events were dismissed.'
+  DismissGaps: 'The missing events were dismissed.',
+  DismissOrder: 'The broken order was dismissed.'
 }
 
 // perform sends the action and shows its result. A long action shows its progress first.

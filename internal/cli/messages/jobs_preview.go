@@ -15,9 +15,9 @@ import (
 
 const (
 	repeatForReal = "Nothing was changed. If that is what you want, repeat the command without --dry-run."
-	repairCaveats = "Your app would get these events a second time. They include siblings that share the ordering key, " +
-		"such as the other refunds of a payment, but no erased messages.\n" +
-		"An app that skips known event IDs ignores the repair, so delete its records of these IDs first."
+	repairCaveats = "Your app would get these events a second time. An app that skips known event IDs ignores the " +
+		"repair, so delete its records of these IDs first."
+	factsCaveat   = "What your app does on the types in --type, such as booking or shipping, is done again."
 	timeoutCaveat = "Some of these deliveries have timed out. The app may have done their work, so a retry may repeat it."
 )
 
@@ -47,6 +47,7 @@ func previewJob(ctx context.Context, c *cli.IO, f *cli.RemoteFlags, api *client.
 		HintOrder(ctx, c, api, plannedHandlers(plan))
 	}
 	explainEmptySelection(c, job, plan)
+	explainWithheld(c, job, plan.Withheld)
 	hintLeftOut(c, job, plan.FailedHandlers)
 	if plan.Deliveries == 0 {
 		return nil
@@ -54,6 +55,9 @@ func previewJob(ctx context.Context, c *cli.IO, f *cli.RemoteFlags, api *client.
 
 	if job.Filter.OutOfOrder != nil {
 		fmt.Fprintln(c.Err, repairCaveats)
+	}
+	if job.Filter.OutOfOrder != nil && job.Filter.MessageType != nil {
+		fmt.Fprintln(c.Err, factsCaveat)
 	}
 	hintSecondRepair(c, job, plan.Hint)
 	if retriesTimeouts(ctx, api, job) {

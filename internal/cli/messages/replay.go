@@ -23,7 +23,7 @@ type ReplayCommand struct {
 	ToHandler  []string                `placeholder:"NAME,…" help:"Deliver only to these handlers. With filter flags, give just one. If --handler names another handler, its messages are sent to this handler, except those that this handler already received."`
 	Status     *client.JobFilterStatus `placeholder:"S" help:"Status of the messages to replay: FAILED, MANUAL_REQUIRED (parked), DONE, DISCARDED, UNROUTED or DUPLICATE. FAILED is the same as --failed. With a time of delivery, the default is DONE."`
 	Missed     bool                    `help:"Select stored messages that match the handler in --to-handler and that it has never received. With --status DISCARDED, only those that were discarded at a deleted handler."`
-	OutOfOrder bool                    `help:"Select the messages that restore the order at the handler in --handler, after the finding order_broken."`
+	OutOfOrder bool                    `help:"Select the messages that restore the order at the handler in --handler, after the finding order_broken. Of webhooks, it sends only the newest states. --type adds facts such as invoice.paid, separated by commas, which your app may then book again."`
 	filters.Set
 	jobFlags
 	WaitFlags

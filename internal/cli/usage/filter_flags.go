@@ -47,7 +47,7 @@ func checkLists(command *kong.Node, stderr io.Writer) error {
 			case flag.Name == "gap-types", flag.Name == "ignore-unrouted":
 				problem = messagetype.Problem(strings.TrimSpace(value))
 			case !isFilter(command, flag), flag.Name == "status", flag.Name == "text", flag.Name == "expression":
-			case flag.Name == "type" && flag.IsCumulative():
+			case flag.Name == "type" && (flag.IsCumulative() || repairsOrder(command)):
 			case flag.Name == "type" && messagetype.IsList(value):
 				return fmt.Errorf("--type takes one type, but %q is a list. Use a glob such as 'invoice.*', or run the "+
 					"command once for each type. If it is one type, write ? for each separator", value)
@@ -61,4 +61,10 @@ func checkLists(command *kong.Node, stderr io.Writer) error {
 		}
 	}
 	return nil
+}
+
+// repairsOrder reports whether the command has --out-of-order, with which --type takes a list.
+func repairsOrder(command *kong.Node) bool {
+	isGiven := func(f *kong.Flag) bool { return f.Name == "out-of-order" && f.Target.Bool() }
+	return slices.ContainsFunc(command.Flags, isGiven)
 }

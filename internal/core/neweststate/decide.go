@@ -29,7 +29,12 @@ type Request struct {
 	// ByOperator lifts the limits that only keep inboxd from acting unasked: Since, the state's age, and the exception
 	// for replays.
 	ByOperator bool
+	// Again has the messages that the operator sends again too. An older one is then late, and a newer one is no
+	// obstacle, because it follows the state.
+	Again []int64
 }
+
+func (r Request) sendsAgain(e Event) bool { return slices.Contains(r.Again, e.Message) }
 
 // Decision is the result of Decide.
 type Decision struct {
@@ -56,7 +61,7 @@ func Decide(f Facts, r Request) Decision {
 
 	// A customer's key can have several subscriptions. Only the newest state can pass the conditions on the customer.
 	for _, state := range f.acceptedStates() {
-		if late := f.lateAfter(state); len(late) > 0 {
+		if late := f.lateAfter(state, r); len(late) > 0 {
 			return Decision{Reason: f.judge(state, late, r), State: state, Late: late}
 		}
 	}
@@ -66,6 +71,9 @@ func Decide(f Facts, r Request) Decision {
 // judge checks the conditions for sending an overwritten state. The temporary ones come last, so that nobody waits for
 // a repair that can't come.
 func (f Facts) judge(state Event, late []Event, r Request) Reason {
+	follows := func(e Event) bool { return r.sendsAgain(e) && f.compare(e, state) > 0 }
+	f.Events = slices.DeleteFunc(slices.Clone(f.Events), follows)
+
 	// A repair is a repeat too, so no repair starts another.
 	isFirst := func(e Event) bool { return !e.IsRepeat }
 	isRecent := func(e Event) bool { return isFirst(e) && e.AcceptedAt.After(r.Since) }
@@ -136,7 +144,7 @@ func (f Facts) acceptedStates() (newest []Event) {
 }
 
 // lateAfter returns the older events that may have overwritten a state at the handler.
-func (f Facts) lateAfter(state Event) (late []Event) {
+func (f Facts) lateAfter(state Event, r Request) (late []Event) {
 	// The handler also has the state from each event of the object that is as new.
 	restoredAt := state.AcceptedAt
 	for _, e := range f.Events {
@@ -147,7 +155,8 @@ func (f Facts) lateAfter(state Event) (late []Event) {
 	}
 
 	for _, e := range f.Events {
-		if e.AcceptedAt.After(restoredAt) && f.compare(e, state) < 0 && !isExcused(e, state) {
+		cameAfter := e.AcceptedAt.After(restoredAt) && !isExcused(e, state)
+		if (cameAfter || r.sendsAgain(e)) && f.compare(e, state) < 0 {
 			late = append(late, e)
 		}
 	}

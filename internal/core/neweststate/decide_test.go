@@ -183,6 +183,15 @@ func TestDecide(t *testing.T) {
 			events: []event{newest, with(invoice(3, 10, 31), orphan)}, want: neweststate.InOrder,
 		},
 
+		"an older fact that an operator sends again": {
+			events:  []event{invoice(1, 15, 16), newest},
+			request: request{ByOperator: true, Again: []int64{1}}, want: neweststate.Send,
+		},
+		"a newer fact that an operator sends again": {
+			events:  []event{late, newest, invoice(3, 60, 61)},
+			request: request{ByOperator: true, Again: []int64{3}}, want: neweststate.Send,
+		},
+
 		"a repair that waits": {events: []event{late, with(newest, queued)}, want: neweststate.Backlog},
 		"a repair's attempt": {
 			events: []event{late, with(newest, queued)}, request: request{Attempting: 2}, want: neweststate.Send,

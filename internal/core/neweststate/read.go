@@ -78,8 +78,8 @@ type Key struct {
 }
 
 // Read fetches the facts of a key. states are those of its source, and may be nil. If the key is in order, Read leaves
-// out the facts about the customer and the source.
-func Read(ctx context.Context, conn pg.Conn, states *providers.States, key Key) (Facts, error) {
+// out the facts about the customer and the source. again is as in Request.
+func Read(ctx context.Context, conn pg.Conn, states *providers.States, key Key, again ...int64) (Facts, error) {
 	r := reader{conn: conn, Facts: Facts{States: states}}
 	if states == nil || states.KeyChosen {
 		return r.Facts, nil
@@ -87,7 +87,7 @@ func Read(ctx context.Context, conn pg.Conn, states *providers.States, key Key) 
 
 	err := r.readKey(ctx, key)
 	if err == nil {
-		err = r.readSurroundings(ctx)
+		err = r.readSurroundings(ctx, again)
 	}
 	if err != nil {
 		return Facts{}, fmt.Errorf("read the events with the key of message %d: %w", key.Message, pg.MapError(err))
@@ -122,8 +122,8 @@ func (r *reader) readKey(ctx context.Context, key Key) error {
 }
 
 // readSurroundings adds the facts about the source, and about the customer of the overwritten state.
-func (r *reader) readSurroundings(ctx context.Context) error {
-	state := Decide(r.Facts, Request{ByOperator: true}).State
+func (r *reader) readSurroundings(ctx context.Context, again []int64) error {
+	state := Decide(r.Facts, Request{ByOperator: true, Again: again}).State
 	if state.Message == 0 {
 		return nil
 	}

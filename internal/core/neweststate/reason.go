@@ -7,6 +7,7 @@ type Reason string
 const (
 	Send              Reason = "send"
 	InOrder           Reason = "in_order"
+	Fact              Reason = "fact"
 	NoStates          Reason = "no_states"
 	KeyChosen         Reason = "key_chosen"
 	Unknown           Reason = "unknown"
@@ -26,6 +27,7 @@ const (
 var explanations = map[Reason]string{
 	Send:              "the handler has accepted an older event after the newest state",
 	InOrder:           "no event that carries only a state was overwritten",
+	Fact:              "an app may book, pay or ship on this type",
 	NoStates:          "the provider has no types that carry only a state",
 	KeyChosen:         "the source has its own ordering_key",
 	Unknown:           "inboxd can't compare all events of the object and its customer",

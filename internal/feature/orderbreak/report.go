@@ -3,7 +3,6 @@ package orderbreak
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -27,15 +26,12 @@ FROM h CROSS JOIN LATERAL (
 WHERE @handlers::bigint[] IS NULL OR h.handler = ANY (@handlers)
 ORDER BY b.broken_at DESC, b.id DESC`
 
-	readOfHandler = `
-SELECT ` + suspectColumns + ` FROM order_break WHERE handler_id = @handler AND ` + inSources + `
-ORDER BY broken_at DESC NULLS LAST, examined_at NULLS FIRST, id DESC LIMIT @most`
+	readTypes = `SELECT DISTINCT source_id, message_type FROM inbox_message WHERE id = ANY (@ids)`
 
 	readIsFetched = `SELECT EXISTS (SELECT FROM inbox_message WHERE id = @id AND ` + pg.IsFetched + `)`
 
-	maxCounted  = 1000   // of one handler
-	maxExamined = 10_000 // for one repair
-	maxResent   = 500    // the limit of the filter by numbers
+	maxCounted = 1000 // of one handler
+	maxResent  = 500  // the limit of the filter by numbers
 )
 
 // Measure returns the known breaks of order, by handler.
@@ -71,6 +67,9 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 	if err != nil {
 		return nil, err
 	}
+	if err := addTypes(ctx, conn, all); err != nil {
+		return nil, err
+	}
 	return all, markFetched(ctx, conn, all)
 }
 
@@ -89,39 +88,16 @@ func markFetched(ctx context.Context, conn pg.Conn, all map[int64]tally.OrderBre
 	return nil
 }
 
-// ToResend returns the messages that restore a handler's order now. It doesn't wait for the leader, but searches and
-// examines by itself, so an operator can run the repair right after a replay.
-//
-// more is true if another repair may have to follow: some messages don't fit, or a fetched one will be sent after newer
-// ones, because a job goes by the numbers.
-func ToResend(
-	ctx context.Context, conn pg.Conn, keys OwnKeys, within *inbox.Reach, handler int64,
-) (messages []int64, more bool, err error) {
-	if _, err := sweep(ctx, conn); err != nil {
-		return nil, false, err
-	}
-	args := pg.WithReach(within, pgx.StrictNamedArgs{"handler": handler, "most": maxExamined})
-	delete(args, "handlers")
-	suspects, err := readSuspects(ctx, conn, readOfHandler, args)
-	isFull := false
-	for page := range slices.Chunk(suspects, examinePage) {
-		if err = examine(ctx, conn, keys, page); err != nil {
-			break
+// addTypes sets Types, which say whether a repair repeats facts.
+func addTypes(ctx context.Context, conn pg.Conn, all map[int64]tally.OrderBreaks) (err error) {
+	for handler, b := range all {
+		rows, _ := conn.Query(ctx, readTypes, pg.Planned, pgx.StrictNamedArgs{"ids": b.Resend})
+		if b.Types, err = pgx.CollectRows(rows, pgx.RowToStructByPos[tally.SourceType]); err != nil {
+			return err
 		}
-		for _, s := range page {
-			var fits bool
-			messages, fits = withResent(messages, s.resend)
-			isFull = isFull || !fits
-			more = more || !slices.IsSorted(s.resend)
-		}
-		if isFull {
-			break
-		}
+		all[handler] = b
 	}
-	if err != nil {
-		return nil, false, fmt.Errorf("choose the messages that restore the order: %w", pg.MapError(err))
-	}
-	return messages, more || isFull, nil
+	return nil
 }
 
 // withResent adds the messages of one object to a sorted list. It leaves all of them out if the list would get too

@@ -247,8 +247,7 @@ func (a *stateApp) stale() (objects []string) {
 func (a *stateApp) repair() (messages []int64, more bool) {
 	objectOf := func(m *inbox.Message) string { return string(m.Body) }
 	ownKeys := func(int64) func(*inbox.Message) string { return objectOf }
-	messages, more, err := orderbreak.ToResend(a.t.Context(), a.DB.Pool(), ownKeys, nil, a.HandlerID)
-	a.must(nil, err)
+	messages, more = a.toResend(ownKeys)
 	if len(messages) > 0 {
 		filter := orderbreak.RepairFilter(inbox.Filter{HandlerID: a.HandlerID}, messages)
 		a.RunJob(a.t, a.MustCreateJob(a.t, inbox.Job{Action: inbox.JobReplay, Filter: filter}).ID, 500)

@@ -351,8 +351,7 @@ func TestALargeReplay(t *testing.T) {
 
 	var resent []int64
 	for run := range 3 {
-		messages, more, err := orderbreak.ToResend(t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
-		l.must(nil, err)
+		messages, more := l.toResend(noOwnKeys)
 		if more != (run < 2) {
 			t.Errorf("repair %d asks for another: %t", run+1, more)
 		}
@@ -366,10 +365,17 @@ func TestALargeReplay(t *testing.T) {
 	}
 }
 
+// toResend chooses a repair with all types.
+func (l *ledger) toResend(keys orderbreak.OwnKeys) (messages []int64, more bool) {
+	r := orderbreak.Request{Handler: l.HandlerID, Repeats: orderbreak.RepeatsOf(nil, nil), Types: []string{"*"}}
+	advice, err := orderbreak.ToResend(l.t.Context(), l.DB.Pool(), keys, r)
+	l.must(nil, err)
+	return advice.Messages, advice.More
+}
+
 // repair runs the finding's command, and returns the messages that it has sent.
 func (l *ledger) repair() []int64 {
-	messages, _, err := orderbreak.ToResend(l.t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
-	l.must(nil, err)
+	messages, _ := l.toResend(noOwnKeys)
 	if len(messages) > 0 {
 		l.RunJob(l.t, l.startReplay(messages...), 500)
 		l.acceptAll()
@@ -427,8 +433,7 @@ func TestTheRepairDoesntWaitForTheLeader(t *testing.T) {
 	l := newLedger(t)
 	l.retry(l.parkAndOvertake("a"))
 	l.acceptAll()
-	messages, _, err := orderbreak.ToResend(t.Context(), l.DB.Pool(), noOwnKeys, nil, l.HandlerID)
-	if !slices.Equal(messages, []int64{2}) || err != nil {
-		t.Errorf("ToResend = %v, %v, want message 2", messages, err)
+	if messages, _ := l.toResend(noOwnKeys); !slices.Equal(messages, []int64{2}) {
+		t.Errorf("ToResend = %v, want message 2", messages)
 	}
 }

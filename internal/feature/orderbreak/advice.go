@@ -1,0 +1,222 @@
+package orderbreak
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/neweststate"
+	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// This file chooses the messages that an operator's repair sends.
+
+const (
+	readOfHandler = `
+SELECT ` + suspectColumns + ` FROM order_break WHERE handler_id = @handler AND ` + inSources + `
+ORDER BY broken_at DESC NULLS LAST, examined_at NULLS FIRST, id DESC LIMIT @most`
+
+	maxExamined = 10_000 // for one repair
+)
+
+// Repeats says which of a source's messages an operator's repair sends without being asked for their type.
+type Repeats struct {
+	All    bool              // an outbox or a queue has the user's own events, whose service expects repeats
+	States *providers.States // nil if no type is known to carry only a state
+}
+
+// IsFact reports whether an app may book or ship on a message of the type.
+func (r Repeats) IsFact(messageType string) bool { return !r.All && !r.States.Carries(messageType) }
+
+// RepeatsOf returns a function that gives the Repeats of each of some sources. It is not safe for concurrent use.
+// sheets may be nil.
+func RepeatsOf(sheets *providers.Catalog, sources []*inbox.Source) func(source int64) Repeats {
+	known := map[int64]Repeats{}
+	return func(id int64) Repeats {
+		r, isKnown := known[id]
+		at := slices.IndexFunc(sources, func(s *inbox.Source) bool { return s.ID == id })
+		if isKnown || at < 0 {
+			return r
+		}
+
+		r.All = !sources[at].TakesRequests()
+		if !r.All && sheets != nil {
+			r.States = sheets.States(sources[at])
+		}
+		if r.States != nil && r.States.KeyChosen { // the objects are unknown, and so is their newest state
+			r.States = nil
+		}
+		known[id] = r
+		return r
+	}
+}
+
+// Request is an operator's request for a repair.
+type Request struct {
+	Handler int64
+	Within  *inbox.Reach
+	Repeats func(source int64) Repeats
+
+	// Types are globs of the facts to send too. The exact name of a state's type sends its messages whatever
+	// neweststate decides.
+	Types []string
+}
+
+func (r *Request) names(a acceptance, repeats Repeats) bool {
+	if !repeats.IsFact(a.Type) {
+		return slices.Contains(r.Types, a.Type)
+	}
+	return slices.ContainsFunc(r.Types, func(glob string) bool { return inbox.Match(glob, a.Type) })
+}
+
+// Advice is what a repair sends, and what it leaves out.
+type Advice struct {
+	Messages []int64 // sorted
+	Withheld []Withheld
+
+	// More is true if another repair may have to follow: some messages don't fit, or a fetched one will be sent after
+	// newer ones, because a job goes by the numbers.
+	More bool
+}
+
+// Withheld has the overwritten messages of one type that a repair leaves out for one reason.
+type Withheld struct {
+	Type     string
+	Reason   neweststate.Reason
+	Messages []int64 // sorted
+}
+
+// ToResend returns the messages that restore a handler's order now. It doesn't wait for the leader, but searches and
+// examines by itself, so an operator can run the repair right after a replay.
+func ToResend(ctx context.Context, conn pg.Conn, keys OwnKeys, r Request) (Advice, error) {
+	if _, err := sweep(ctx, conn); err != nil {
+		return Advice{}, err
+	}
+
+	c := chooser{Request: r, conn: conn, withheld: map[int64]omission{}}
+	if err := c.chooseAll(ctx, keys); err != nil {
+		return Advice{}, fmt.Errorf("choose the messages that restore the order: %w", pg.MapError(err))
+	}
+	return Advice{Messages: c.messages, Withheld: c.groupWithheld(), More: c.isFull || c.isUnsorted}, nil
+}
+
+type chooser struct {
+	Request
+
+	conn               pg.Conn
+	messages           []int64
+	withheld           map[int64]omission // by message
+	isFull, isUnsorted bool
+}
+
+type omission struct {
+	messageType string
+	reason      neweststate.Reason
+}
+
+func (c *chooser) chooseAll(ctx context.Context, keys OwnKeys) error {
+	args := pg.WithReach(c.Within, pgx.StrictNamedArgs{"handler": c.Handler, "most": maxExamined})
+	delete(args, "handlers")
+	suspects, err := readSuspects(ctx, c.conn, readOfHandler, args)
+	if err != nil {
+		return err
+	}
+
+	for page := range slices.Chunk(suspects, examinePage) {
+		if err := examine(ctx, c.conn, keys, page); err != nil {
+			return err
+		}
+		for _, s := range page {
+			resend, err := c.choose(ctx, s)
+			if err != nil {
+				return err
+			}
+
+			var fits bool
+			c.messages, fits = withResent(c.messages, resend)
+			c.isFull = c.isFull || !fits
+			c.isUnsorted = c.isUnsorted || !slices.IsSorted(resend)
+		}
+		if c.isFull {
+			break
+		}
+	}
+	return nil
+}
+
+// choose returns the messages to send for one suspect, in their order, and notes those that it leaves out.
+func (c *chooser) choose(ctx context.Context, s *suspect) ([]int64, error) {
+	repeats := c.Repeats(s.Source)
+	if repeats.All || s.state == inOrder {
+		return s.resend, nil
+	}
+
+	var named []int64
+	for _, a := range s.latest {
+		switch {
+		case !slices.Contains(s.resend, a.Message):
+		case a.IsErased:
+			c.withheld[a.Message] = omission{a.Type, neweststate.Erased}
+		case c.names(a, repeats):
+			named = append(named, a.Message)
+		case repeats.IsFact(a.Type):
+			c.withheld[a.Message] = omission{a.Type, neweststate.Fact}
+		}
+	}
+	if repeats.States == nil {
+		return named, nil
+	}
+
+	key := neweststate.Key{Handler: c.Handler, Message: s.Message, ReceivedAt: s.ReceivedAt}
+	facts, err := neweststate.Read(ctx, c.conn, repeats.States, key, named...)
+	if err != nil {
+		return nil, err
+	}
+	d := neweststate.Decide(facts, neweststate.Request{ByOperator: true, Again: named})
+	if d.State.Message == 0 || slices.Contains(named, d.State.Message) {
+		return named, nil
+	}
+
+	// The named messages that are older than the state overwrite it again, so they go only together with it.
+	var older, newer []int64
+	for _, message := range named {
+		if slices.ContainsFunc(d.Late, func(e neweststate.Event) bool { return e.Message == message }) {
+			older = append(older, message)
+		} else {
+			newer = append(newer, message)
+		}
+	}
+	if d.Reason == neweststate.Send {
+		return slices.Concat(older, []int64{d.State.Message}, newer), nil
+	}
+
+	for _, e := range append(d.Late, d.State) {
+		if e.Message == d.State.Message || slices.Contains(older, e.Message) {
+			c.withheld[e.Message] = omission{e.Type, d.Reason}
+		}
+	}
+	return newer, nil
+}
+
+func (c *chooser) groupWithheld() (all []Withheld) {
+	groups := map[omission][]int64{}
+	for _, message := range slices.Sorted(maps.Keys(c.withheld)) {
+		if _, isSent := slices.BinarySearch(c.messages, message); !isSent {
+			groups[c.withheld[message]] = append(groups[c.withheld[message]], message)
+		}
+	}
+
+	for o, messages := range groups {
+		all = append(all, Withheld{Type: o.messageType, Reason: o.reason, Messages: messages})
+	}
+	slices.SortFunc(all, func(a, b Withheld) int {
+		return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Reason, b.Reason))
+	})
+	return all
+}
