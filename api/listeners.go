@@ -233,6 +233,8 @@ func (s *server) showForListener(ctx context.Context, messages []*inbox.MessageS
 			}
 			m.Headers = m.Headers.Shown(signatures[m.SourceID])
 		}
+		// Code that is written against a listener must work behind a new handler.
+		m.Message = *s.inForm(ctx, &inbox.Handler{BodyForm: inbox.BodyFormProvider}, &m.Message)
 		items[i] = PulledMessage{
 			ID: inbox.FormatMessage(m.ID), Source: m.Source, MessageType: m.MessageType, ReceivedAt: m.ReceivedAt.UTC(),
 			Headers: showPulledHeaders(s.cfg.Listeners.Header(m.Source, &m.Message)), Body: []byte{},

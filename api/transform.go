@@ -16,6 +16,8 @@ type TransformConfig struct {
 	Check func(text string) error
 	// Outgoing returns a message as a handler receives it. The gateway passes the Outgoing method of forward.Forwarder.
 	Outgoing func(ctx context.Context, h *inbox.Handler, source *inbox.Source, m *inbox.Message) (*inbox.Message, error)
+	// InForm returns a message in a handler's body_form. The gateway passes the InForm method of forward.Forwarder.
+	InForm func(h *inbox.Handler, m *inbox.Message) *inbox.Message
 	// SentBody returns the body that was built for a claim, or ErrNotFound. A claimSeq of 0 selects the latest body.
 	SentBody func(ctx context.Context, id inbox.DeliveryID, claimSeq int64) ([]byte, error)
 }
@@ -50,10 +52,23 @@ func (s *server) tryTransform(
 	return size + len(out.Body), nil
 }
 
+// inForm returns a message in the handler's body_form. Only an admin gets the other fields of its batch, which may
+// have a credential.
+func (s *server) inForm(ctx context.Context, h *inbox.Handler, m *inbox.Message) *inbox.Message {
+	if s.cfg.Transforms == nil {
+		return m
+	}
+	shown := *m
+	if !isAdmin(ctx) {
+		shown.Headers = m.Headers.WithoutEnvelope()
+	}
+	return s.cfg.Transforms.InForm(h, &shown)
+}
+
 // outgoing returns a stored message as the handler would receive it now.
 func (s *server) outgoing(ctx context.Context, h *inbox.Handler, m *inbox.Message) (*inbox.Message, error) {
 	if !h.BuildsBody() {
-		return m, nil
+		return s.inForm(ctx, h, m), nil
 	}
 	if s.cfg.Transforms == nil {
 		return nil, &apiError{kind: ProblemConflict, detail: "This program can't build the handler's body."}
@@ -84,7 +99,7 @@ func (s *server) GetSentBody(ctx context.Context, request GetSentBodyRequestObje
 	}
 	if errors.Is(err, inbox.ErrNotFound) {
 		return nil, &apiError{kind: ProblemNotFound, detail: "No body is stored for this delivery or attempt. " +
-			"A handler without a transform receives the message's own body."}
+			"inboxd stores only the bodies that a transform builds."}
 	}
 	if err != nil {
 		return nil, err

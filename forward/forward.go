@@ -56,7 +56,8 @@ type Config struct {
 	// from. Nil means that there is no name.
 	Installation func() string
 
-	// AsProvider is required if any handler has as_provider. Without it, no provider's signature is renewed.
+	// AsProvider is required if any handler has as_provider. Without it, no provider's signature is renewed, and an
+	// item of a batch is always sent alone.
 	AsProvider *asprovider.Builder
 
 	// ConsoleURL returns the URL of the console for the links in alerts, or "" if it is unknown. It may be nil.
@@ -129,7 +130,7 @@ func (f *Forwarder) target(h *inbox.Handler) target {
 func (f *Forwarder) Forward(
 	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
 ) inbox.Result {
-	return f.target(h).forward(ctx, h, source, c, m)
+	return f.target(h).forward(ctx, h, source, c, f.InForm(h, m))
 }
 
 // Ping sends a test message, which is not stored, in the same way as Forward. The message is marked as a test.

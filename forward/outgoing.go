@@ -62,19 +62,28 @@ var bodyHeaders = []string{
 	"Content-Type", headerContentEncoding, "Content-Length", "Content-Md5", "Content-Digest", "Repr-Digest", "Digest",
 }
 
-// withBody returns a copy of m with another JSON body. The copy has none of the provider's signatures, which cover the
-// received body.
-func (f *Forwarder) withBody(m *inbox.Message, source *inbox.Source, body []byte) *inbox.Message {
+// describesBody returns a function that reports whether a header is a signature, or describes the bytes of the received
+// body. It takes a canonical name. source may be nil.
+func (f *Forwarder) describesBody(source *inbox.Source) func(name string) bool {
 	signature := ""
 	if find := f.http.cfg.SignatureHeader; find != nil && source != nil {
 		signature = find(source)
 	}
+	return func(name string) bool {
+		return strings.EqualFold(name, signature) || slices.Contains(bodyHeaders, name) || inbox.IsSecretHeader(name)
+	}
+}
+
+// withBody returns a copy of m with another JSON body. The copy has none of the provider's signatures, which cover the
+// received body.
+func (f *Forwarder) withBody(m *inbox.Message, source *inbox.Source, body []byte) *inbox.Message {
+	describesBody := f.describesBody(source)
 	drop := func(name string) bool {
 		name = textproto.CanonicalMIMEHeaderKey(name)
 		if source == nil { // any header may be the signature
 			return name != headerTraceparent && name != headerTracestate
 		}
-		return strings.EqualFold(name, signature) || slices.Contains(bodyHeaders, name) || inbox.IsSecretHeader(name)
+		return describesBody(name)
 	}
 
 	out := *m

@@ -27,8 +27,8 @@ func (pullTarget) ping(context.Context, *inbox.Handler) inbox.Result {
 	}
 }
 
-// Sign sets the Header of each delivery to the headers that a pushed request would have now. It fails if a secret of
-// the handler can't be used. The error doesn't contain the secret.
+// Sign gives each delivery the headers and the form of body that a pushed request would have now. It fails if a secret
+// of the handler can't be used. The error doesn't contain the secret.
 func (f *Forwarder) Sign(h *inbox.Handler, deliveries []inbox.Pulled) error {
 	if h.SecretFault != "" {
 		return errSecretFault
@@ -42,6 +42,7 @@ func (f *Forwarder) Sign(h *inbox.Handler, deliveries []inbox.Pulled) error {
 	now := f.http.cfg.Clock()
 	for i := range deliveries {
 		d := &deliveries[i]
+		d.Content = f.InForm(h, d.Content)
 		d.Header = p.header(f.http.userAgent, d.Source, d.Claim, d.Content, now)
 		if d.Content.ContentType == "" {
 			setContentType(d.Header, h, d.Content.Body)

@@ -144,7 +144,8 @@ func (g *Gateway) apiConfig(guesses *api.GuessLimit, draining <-chan struct{}) a
 		Gaps:      &api.GapConfig{Store: g.adminDB, Host: g.listHost},
 		Lookup:    lookup.NewDB(g.adminDB.Pool()),
 		Transforms: &api.TransformConfig{
-			Check: g.transformer.Check, Outgoing: g.operatorOutgoing, SentBody: g.adminDB.SentBody,
+			Check: g.transformer.Check, Outgoing: g.operatorOutgoing, InForm: g.forwarder.InForm,
+			SentBody: g.adminDB.SentBody,
 		},
 	}
 }

@@ -18,7 +18,7 @@ const hiddenPrefix = "func:(upgrade)"
 
 // withoutHiddenPrefix returns the URL in a value of handler.url.
 func withoutHiddenPrefix(stored string) string {
-	for range 5 { // a later release hides a handler from this one with a sixth
+	for range 6 { // a later release hides a handler from this one with a seventh
 		stored = strings.TrimPrefix(stored, hiddenPrefix)
 	}
 	return stored

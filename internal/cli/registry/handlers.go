@@ -256,7 +256,7 @@ func (cmd *handlersChange) Run(ctx context.Context, c *cli.IO) error {
 		return err
 	}
 	if cmd.HandlerTo != nil || cmd.Transform != nil || cmd.AsProvider != nil || cmd.SignedURL != nil ||
-		cmd.TypeInURL != nil || cmd.Retry {
+		cmd.TypeInURL != nil || cmd.BodyForm != nil || cmd.Retry {
 		err = cmd.retryFailed(ctx, c, cmd.retryFlag, nil)
 	}
 	if cmd.Since != nil {
