@@ -180,6 +180,8 @@ type applier struct {
 	mayCompare bool     // a dry run may compare secrets in plain text with the stored ones
 	compared   []string // the sources and handlers for which it did
 
+	former map[string][]formerHandler // by URL; see indexFormerHandlers
+
 	warnings []string // about the current entry's change
 
 	declared map[inbox.Object]string // the path of each valid name in the request, such as "sources[2]"
@@ -226,6 +228,9 @@ func (a *applier) run(ctx context.Context) error {
 			return err
 		}
 		ctx = context.WithValue(ctx, reachKey{}, reach)
+	}
+	if err := a.indexFormerHandlers(ctx, owners); err != nil {
+		return err
 	}
 	if err := applyEach(ctx, a, inbox.KindHandler, a.in.Handlers, a.applyHandler); err != nil {
 		return err

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 )
 
@@ -153,7 +154,12 @@ func settingsEntry(settings []inbox.Setting) (e entry) {
 
 func sourceDefaults() entry { return settingsEntry(inbox.SourceSettings(newSource(""))) }
 
-func handlerDefaults() entry { return settingsEntry(inbox.HandlerSettings(newHandler(""))) }
+// handlerDefaults returns the defaults that are the same for every new handler. An entry may omit only those.
+func handlerDefaults() entry {
+	return slices.DeleteFunc(settingsEntry(inbox.HandlerSettings(defaults.NewHandler(""))), func(f entryField) bool {
+		return slices.Contains(defaults.HandlerSettings, f.name)
+	})
+}
 
 // sourceEntry describes a source, with each secret as mask returns it.
 func (s *server) sourceEntry(source *inbox.Source, mask func(inbox.Secret) string) entry {

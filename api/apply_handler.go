@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
 )
 
 // applyHandler creates a handler, or changes it to what the entry says.
@@ -99,7 +100,16 @@ func (a *applier) createHandler(ctx context.Context, entry *NewHandler) (generat
 	if in.Credentials, err = credentialsChange(in.Credentials, nil); err != nil {
 		return "", err
 	}
-	response, err := a.api.CreateHandler(ctx, CreateHandlerRequestObject{Body: &in})
+	h, err := a.api.newHandler(ctx, &in)
+	if err != nil {
+		return "", err
+	}
+	if former := a.renamedFrom(&in); former != nil {
+		defaults.KeepHandler(h, former, namedIn(&in))
+		a.warnings = append(a.warnings, "The handler "+in.Name+" seems to replace "+former.Name+", so it has the same "+
+			"order, breaker and body_form, unless its entry names them.")
+	}
+	response, err := a.api.createHandler(ctx, h, &in)
 	if created, ok := response.(CreateHandler201JSONResponse); ok && in.Secrets == nil {
 		generated = created.Secret
 	}
@@ -108,18 +118,17 @@ func (a *applier) createHandler(ctx context.Context, entry *NewHandler) (generat
 
 // changeHandler reports whether the entry differs from the stored handler.
 func (a *applier) changeHandler(ctx context.Context, path string, stored *inbox.Handler, in *NewHandler) (bool, error) {
-	wanted := newHandler(in.Name)
-	wanted.Paused = stored.Paused // a restart with --apply must not undo what an operator did during an incident
+	wanted := requestedHandler(in)
+	wanted.Paused = or(in.Paused, stored.Paused) // a restart with --apply must not undo a pause during an incident
 	if in.Paused == nil && stored.Paused {
 		a.note(path, "The handler %s stays paused. Write paused: false to resume it.", in.Name)
 	}
 	if in.Credentials == nil && !stored.Credentials.Empty() {
 		a.note(path, "The handler %s keeps its credentials. Write credentials: {} to remove them.", in.Name)
 	}
-	applySettings(inbox.HandlerSettings(wanted), in)
-	if in.CheckAnswer == nil && stored.CheckAnswer && wanted.AsProvider { // an older file must not make failures DONE
-		wanted.CheckAnswer = true
-		a.note(path, "The handler %s still has check_answer. Write check_answer: false to turn it off.", in.Name)
+	defaults.KeepHandler(wanted, stored, namedIn(in))
+	if err := a.noteKeptSettings(ctx, path, wanted, in); err != nil {
+		return false, err
 	}
 	if err := checkDependent(wanted); err != nil {
 		return false, err // the change names only what differs, so ChangeHandler would drop the setting
@@ -150,6 +159,25 @@ func (a *applier) changeHandler(ctx context.Context, path string, stored *inbox.
 		_, err = a.api.ChangeHandler(ctx, ChangeHandlerRequestObject{Name: in.Name, Body: &change})
 	}
 	return differs || secrets != nil, err
+}
+
+// noteKeptSettings reports the stored values that somebody has named, and that stay although the entry omits them. They
+// are neither what the entry would get as a new handler, nor the defaults of earlier releases.
+func (a *applier) noteKeptSettings(ctx context.Context, path string, kept *inbox.Handler, in *NewHandler) error {
+	fresh, err := a.api.newHandler(ctx, in)
+	if err != nil {
+		return err
+	}
+
+	entryOf := func(h *inbox.Handler) entry { return settingsEntry(inbox.HandlerSettings(h)) }
+	asNew := entryOf(fresh)
+	for _, f := range entryOf(kept).without(asNew).without(entryOf(defaults.NewHandler(""))) {
+		if slices.Contains(defaults.HandlerSettings, f.name) {
+			a.note(path, "The handler %s still has %s: %s. Write %s: %s to change it.", in.Name, f.name, f.value, f.name,
+				asNew.value(f.name))
+		}
+	}
+	return nil
 }
 
 // setSigningSecrets replaces a handler's signing secrets with the entry's, in which *** was expanded.

@@ -13,22 +13,10 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/handlerkind"
-	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
 )
-
-// newHandler returns a handler with the default settings, which openapi.yaml also lists. With these defaults the last
-// retry comes 27 hours after the first attempt, so an outage overnight parks no deliveries.
-func newHandler(name string) *inbox.Handler {
-	return &inbox.Handler{
-		Name: name, MessageTypes: []string{"*"}, Concurrency: 10, Timeout: 30 * time.Second, MaxRetryCount: 36,
-		Backoff: inbox.Backoff{Base: 5 * time.Second, Cap: time.Hour, Factor: 2, Jitter: 0.1},
-		Breaker: inbox.Breaker{Pause: 30 * time.Second},
-		Late:    inbox.LateIgnore, Ordering: inbox.OrderingNone, WhenParked: inbox.WhenParkedBlock, PassAfter: retries.Grace,
-		BodyForm: inbox.BodyFormItem,
-	}
-}
 
 // ListHandlers handles GET /handlers.
 func (s *server) ListHandlers(ctx context.Context, _ ListHandlersRequestObject) (ListHandlersResponseObject, error) {
@@ -50,10 +38,18 @@ func (s *server) ListHandlers(ctx context.Context, _ ListHandlersRequestObject) 
 func (s *server) CreateHandler(
 	ctx context.Context, request CreateHandlerRequestObject,
 ) (CreateHandlerResponseObject, error) {
-	in := request.Body
+	h, err := s.newHandler(ctx, request.Body)
+	if err != nil {
+		return nil, err
+	}
+	return s.createHandler(ctx, h, request.Body)
+}
+
+// createHandler checks and stores h, which has the settings of the request and its defaults.
+func (s *server) createHandler(
+	ctx context.Context, h *inbox.Handler, in *NewHandler,
+) (CreateHandlerResponseObject, error) {
 	secret := newSigningSecret()
-	h := newHandler(in.Name)
-	applySettings(inbox.HandlerSettings(h), in)
 	h.Secrets = []inbox.Secret{inbox.Secret(secret)}
 	h.Credentials = toCredentials(in.Credentials)
 	if err := checkKind(h); err != nil {
@@ -192,6 +188,7 @@ func (s *server) ChangeHandler(
 		case in.URL == nil && h.Pull:
 			h.URL = ""
 		}
+		defaults.ChangedHandler(h, &before, namedIn(in))
 		dropDependent(h, in)
 		if err := checkKind(h); err != nil {
 			return err
@@ -221,6 +218,7 @@ func (s *server) ChangeHandler(
 	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &before, h)...)
 	shown.Warnings = append(shown.Warnings, droppedCredentialsWarnings(before.Credentials, h.Credentials)...)
 	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&before, h))...)
+	shown.Warnings = append(shown.Warnings, strictOrderWarnings(&before, h, in)...)
 	return ChangeHandler200JSONResponse(shown), nil
 }
 

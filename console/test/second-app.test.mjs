@@ -1,4 +1,4 @@
-// A handler that is created in the console has the safeguards that inboxd connect would give it.
+// A handler that is created in the console has the same defaults as any other.
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
 import { handler, lookAround, open, start, twoScreens, until } from './inboxd.mjs'
@@ -20,7 +20,7 @@ async function fromStripe(inboxd, type, payment) {
   assert.equal((await fetch(inboxd.public + '/in/stripe', { method: 'POST', headers, body })).status, 200)
 }
 
-/** findings returns what doctor --production reports about handlers, such as "books no_ordering warning". */
+/** findings returns what doctor --production reports about handlers, such as "books sent_twice warning". */
 async function findings(inboxd) {
   Object.assign(inboxd.env, { INBOXD_API: inboxd.url, INBOXD_TOKEN: await inboxd.token('read') })
   // The tests' installation has no spool and no alerts, so the command exits with 1.
@@ -45,7 +45,7 @@ async function create(page) {
   return await page.locator('main').innerText()
 }
 
-/** settings returns a handler's settings that aren't defaults, without its name and URL. */
+/** settings returns a handler's exported settings, without its name and URL. */
 async function settings(inboxd, wanted) {
   const { name, url, ...rest } = (await inboxd.call('GET', '/export')).handlers.find(h => h.name === wanted)
   return rest
@@ -112,10 +112,10 @@ test('a second app is added in both ways, passes doctor, and keeps the order thr
   await lookAround(page, 'create-handler-result', screens)
   const { as_provider, ...shared } = await settings(inboxd, 'stripe')
   const message_types = ['checkout.session.completed', 'payment_intent.*']
-  assert.deepEqual(await settings(inboxd, 'mail'), { ...shared, message_types })
+  assert.deepEqual(await settings(inboxd, 'mail'), { ...shared, message_types, check_answer: false })
 
   assert.deepEqual(created, ['POST', 'POST'], 'each handler has all its settings from the start')
-  assert.deepEqual(await findings(inboxd), ['mail no_as_provider note'])
+  assert.deepEqual(await findings(inboxd), [])
 
   // Without ordering, each payment's last event would arrive while the others wait for their retry.
   const payments = ['pi_1', 'pi_2', 'pi_3', 'pi_4', 'pi_5']
@@ -136,7 +136,7 @@ test('a second app is added in both ways, passes doctor, and keeps the order thr
   assert.ok(books.received.every(r => r.headers['stripe-signature']))
 })
 
-test('handlers that connect can’t create get the safeguards that fit them', async t => {
+test('handlers that connect can’t create get the defaults that fit them', async t => {
   const inboxd = await start(t)
   const app = await handler(t)
   await connectStripe(inboxd, app.url)
@@ -168,41 +168,34 @@ test('handlers that connect can’t create get the safeguards that fit them', as
     when_parked: 'skip',
     // Without these, an invoice that the workers reject would block the checkout that they need for it.
     pass_rejected: true,
-    pass_after: '5s'
+    pass_after: '5s',
+    breaker_failures: 0,
+    keep_answers: false,
+    check_answer: false,
+    body_form: 'provider'
   })
-
-  await inboxd.call('POST', '/sources', { name: 'older', provider: 'stripe', variant: 'objects', mock: true })
-  await begin('For the provider', 'ledger', app.url, 'older')
-  assert.match(await create(page), /a refund can reach the app before its payment.*same secret or key/s)
 
   await begin('For inboxd', 'mixed', app.url, 'bare', 'orders', 'stripe', 'alipay')
   await create(page)
   const mixed = await settings(inboxd, 'mixed')
-  assert.deepEqual([mixed.ordering, mixed.as_provider, mixed.check_answer], ['key', undefined, undefined])
+  assert.deepEqual([mixed.ordering, mixed.as_provider, mixed.check_answer], ['key', undefined, false])
 
   await begin('For the provider', 'till', app.url, 'alipay')
   await create(page)
   assert.equal((await settings(inboxd, 'till')).check_answer, true)
 
   await begin('For inboxd', 'relay', app.url, 'orders')
-  assert.match(await create(page), /Events may arrive in any order/)
-  assert.deepEqual(
-    (await findings(inboxd)).filter(line => / no_.* warning/.test(line)),
-    []
-  )
+  assert.match(await create(page), /Related events keep their order of arrival\./)
 
   await begin('For inboxd', 'everything', app.url)
   await page.getByLabel('all, including').check()
-  assert.match(await create(page), /chosen for the sources that exist now/)
+  assert.match(await create(page), /Events may arrive in any order/)
 
   await begin('For inboxd', 'relay', app.url, 'stripe')
   await page.getByRole('button', { name: 'Create', exact: true }).click()
   await page.getByText('The name is taken').waitFor()
   await page.getByLabel('Name').fill('plain')
-  await page.getByLabel('Recommended safeguards').uncheck()
-  assert.match(await create(page), /Events may arrive in any order/)
-  assert.deepEqual(await settings(inboxd, 'plain'), { sources: ['stripe'] })
-  assert.ok((await findings(inboxd)).includes('plain no_ordering warning'))
+  assert.match(await create(page), /unless one keeps failing/)
 })
 
 test('Connect a provider offers to add an app to a source that exists, and a limited admin can add it', async t => {
@@ -222,7 +215,7 @@ test('Connect a provider offers to add an app to a source that exists, and a lim
   await page.getByRole('link', { name: 'Add an app to stripe' }).click()
   await fill(page, 'For inboxd', 'team-mail', app.url + 'mail')
   assert.doesNotMatch(await create(page), /Warning/)
-  assert.deepEqual(await findings(inboxd), ['team-mail no_as_provider note'])
+  assert.deepEqual(await findings(inboxd), [])
 
   const operator = await open(t, inboxd, { token: await inboxd.token('operate'), at: '/sources/stripe' })
   await operator.getByRole('button', { name: 'Send a test event' }).waitFor()

@@ -77,6 +77,11 @@ func register(r *run) {
 		handlers = append(handlers, format+" --source inboxd --type delivery.parked --format "+format+" --to-file "+format)
 	}
 	for _, handler := range handlers {
+		// The releases have different defaults, and those would hide every other difference in the later steps.
+		handler += " --pass-rejected=false --keep-answers=false"
+		if !strings.Contains(handler, "--ordering") {
+			handler += " --ordering none"
+		}
 		name, created := r.create("handler", handler)
 		r.variables["SECRET_"+name] = created.get("secret")
 	}

@@ -21,7 +21,7 @@ func TestKeepAnswers(t *testing.T) {
 			fmt.Fprint(w, "Fatal error\x00\xff")
 		}
 	})
-	for _, handler := range []string{"plain", "books --keep-answers --as-provider", "marks --keep-answers --late mark"} {
+	for _, handler := range []string{"plain --keep-answers=false", "books --as-provider", "marks --late mark"} {
 		i.Expect(t, 0, "handlers create "+handler+" --source shop --to "+app.URL)
 	}
 	number := shop.send(t, i, time.Now())

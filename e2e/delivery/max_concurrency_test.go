@@ -22,7 +22,8 @@ func TestMaxConcurrencySetting(t *testing.T) {
 	}
 	i.Expect(t, 0, "connect stripe --dry-run --to "+url, "--max-concurrency")
 	i.Expect(t, 0, "connect stripe --dry-run --max-concurrency 64 --to "+url, "  max_concurrency: 64", "up to 320")
-	i.Expect(t, rig.ExitUsage, "handlers create plain --source app --max-concurrency 64 --to "+url, "needs pass_rejected")
+	i.Expect(t, rig.ExitUsage, "handlers create strict --source app --ordering key --max-concurrency 64 --to "+url,
+		"needs pass_rejected")
 	i.Expect(t, rig.ExitUsage, "handlers change app --max-concurrency 1001", "concurrency")
 
 	i.Expect(t, 0, "handlers change app --max-concurrency 64", " 10-64 ")

@@ -18,12 +18,13 @@ import (
 	"github.com/inboxd/inboxd/receiver"
 )
 
-// registerWorker creates the pull handler. Its leases are long, so they expire only if a test makes them.
+// registerWorker creates the pull handler. Its leases are long, so they expire only if a test makes them. Like the
+// handler of rig.RegisterHandler, it has no order.
 func registerWorker(t *testing.T, i *rig.Instance, more map[string]any) *rig.Worker {
 	t.Helper()
 	handler := map[string]any{
 		"name": "worker", "pull": true, "sources": []string{"shop"}, "timeout": "10m", "backoff_base": "5ms",
-		"backoff_cap": "20ms", "max_retry_count": 100,
+		"backoff_cap": "20ms", "max_retry_count": 100, "ordering": "none", "pass_rejected": false,
 	}
 	maps.Copy(handler, more)
 	var (

@@ -84,7 +84,7 @@ func TestLateDeliveriesAreNeverSentInSilence(t *testing.T) {
 	})
 	i.Expect(t, 0, "connect stripe --to "+app.URL+" --secret-file "+rig.TempFile(t, storySecret))
 	i.Expect(t, 0, "handlers create books --source stripe --late hold --permanent-status 422 --backoff-base 1h "+
-		"--to "+app.URL)
+		"--ordering none --pass-rejected=false --to "+app.URL)
 	i.Expect(t, 0, "handlers pause stripe")
 	postRefund(t, i, "a", 20)
 	rig.Eventually(t, "the first event is done", func() bool { return w.Count(t, `SELECT count(*) FROM outcome`) == 1 })

@@ -41,7 +41,8 @@ func TestOutage(t *testing.T) {
 	})
 	i.Command(t, 0, "handlers", "create", "books", "--to", books.URL, "--source", "shop", "--ordering", "key",
 		"--backoff-base", "1h", "--permanent-status", "418")
-	i.Command(t, 0, "handlers", "create", "mail", "--to", "http://127.0.0.1:1", "--source", "shop", "--backoff-base", "1h")
+	i.Command(t, 0, "handlers", "create", "mail", "--to", "http://127.0.0.1:1", "--source", "shop", "--backoff-base", "1h",
+		"--ordering", "none", "--pass-rejected=false")
 	var keys []string
 	for n := range 26 {
 		keys = append(keys, string(rune('A'+n)))

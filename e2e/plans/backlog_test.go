@@ -21,10 +21,14 @@ import (
 // handlers stand beside that of connect. Together they have a backlog in each status, and use each feature that has
 // statements of its own.
 var handlers = map[string]string{
-	"parking": "--max-retry-count 0 --late mark --rate-limit 10000",
-	"states":  "--latest-only --type payment_intent.created --tenant-rate 10000 --backoff-base 1h --transform body",
+	"parking": unordered + "--max-retry-count 0 --late mark --rate-limit 10000",
+	"states": unordered +
+		"--latest-only --type payment_intent.created --tenant-rate 10000 --backoff-base 1h --transform body",
 	"deleted": "--ordering key",
 }
+
+// unordered are the flags of a handler without lanes, extra attempts and a breaker.
+const unordered = "--ordering none --pass-rejected=false "
 
 // TestSuddenBacklog judges every statement that an instance runs, while the statistics say that the tables are empty.
 func TestSuddenBacklog(t *testing.T) {

@@ -21,7 +21,7 @@ func TestMessagesAreNotPlanned(t *testing.T) {
 	world := rig.WorldAt(t, server.URL(""))
 	s := newShop(t, world, world.Start(t))
 	s.run(`sources change stripe --settings {"biz_key":{"types":["payment_intent.succeeded"]}}`)
-	s.run("handlers create marks --source stripe --late mark --rate-limit 10000 --to " + s.app)
+	s.run("handlers create marks --source stripe " + unordered + "--late mark --rate-limit 10000 --to " + s.app)
 	s.exec(`CREATE EXTENSION pg_stat_statements`)
 	s.exec(`VACUUM ANALYZE`)
 	s.postPayments(20)

@@ -204,6 +204,6 @@ func TestOlderFileLeavesKeepPathAndCheckAnswer(t *testing.T) {
 		}
 	}
 	apply(", keep_path: true", ", check_answer: true", 2)
-	apply("", "", 2, "still has keep_path", "still has check_answer")
+	apply("", "", 2, "still has keep_path")
 	apply(", keep_path: false", ", check_answer: false", 0, "gets 404")
 }

@@ -5,7 +5,7 @@ import { Fold } from '../lib/fold'
 import { TextField } from '../lib/form'
 import { CreateHandler, NameField } from './create'
 import { CredentialFields, credentialsOf } from './credentials'
-import { SafeguardsField, WrittenForField } from './questions'
+import { WrittenForField } from './questions'
 import { HandlerResult } from './result'
 import { createHandler, type WrittenFor } from './safeguards'
 import { Subscribe, type Subscription } from './subscription'
@@ -36,7 +36,7 @@ export function NewHandler({ source }: { source: string | undefined }): JSX.Elem
       transform: transform?.trim() || undefined,
       ...(Object.keys(credentials).length === 0 ? {} : { credentials })
     }
-    return createHandler(handler, writtenFor!, form.has('safeguards'))
+    return createHandler(handler, writtenFor!)
   }
   return (
     <CreateHandler
@@ -96,7 +96,6 @@ export function NewHandler({ source }: { source: string | undefined }): JSX.Elem
             </ErrorsAt>
           </Fold>
         )}
-        <SafeguardsField />
       </div>
     </CreateHandler>
   )

@@ -1,5 +1,5 @@
-// The questions whose answers decide a new handler's settings.
-import { type JSX, useState } from 'view'
+// The question whose answer decides a new handler's as_provider.
+import type { JSX } from 'view'
 import type { WrittenFor } from './safeguards'
 
 const answers: Array<[WrittenFor, string, string]> = [
@@ -25,16 +25,3 @@ export const WrittenForField = ({ onChange }: { onChange?: (answer: WrittenFor) 
     ))}
   </fieldset>
 )
-
-// SafeguardsField is the form field safeguards.
-export function SafeguardsField(): JSX.Element {
-  const [on, setOn] = useState(true)
-  return (
-    <label class="check">
-      <input type="checkbox" name="safeguards" checked={on} onChange={() => setOn(!on)} />
-      <span>
-        <b>Recommended safeguards</b> keep events in order through an outage, if their source allows it
-      </span>
-    </label>
-  )
-}

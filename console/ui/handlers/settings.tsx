@@ -68,6 +68,13 @@ const advanced = (h: Handler): HandlerSetting[] => [
     off: 'JSON is detected'
   },
   {
+    field: 'body_form',
+    label: 'Items of a batch',
+    hint: 'how an event is sent that arrived in a batch, as at Adyen',
+    choices: { provider: 'as a batch of one', item: 'alone' },
+    irrelevant: !!(h.as_provider || h.transform || h.format)
+  },
+  {
     field: 'as_provider',
     label: 'Sign as the provider',
     hint: 'for an app that verifies the provider’s signature',

@@ -1,7 +1,7 @@
 // The third set-up step: creating a handler.
 import type { JSX } from 'view'
 import type { Schemas } from '../api'
-import { SafeguardsField, WrittenForField } from '../handlers/questions'
+import { WrittenForField } from '../handlers/questions'
 import { type Created, createHandler, type WrittenFor } from '../handlers/safeguards'
 import { ErrorsAt } from '../lib/field-errors'
 import { TextField, useSubmit } from '../lib/form'
@@ -20,7 +20,7 @@ export function HandlerStep({
   const names = takers.map(h => h.name).join(', ')
   const { submit, error, busy } = useSubmit(async d => {
     const body = { name: d['name']!, url: d['url']!, sources: [source.name] }
-    ready(await createHandler(body, d['written_for'] as WrittenFor, 'safeguards' in d))
+    ready(await createHandler(body, d['written_for'] as WrittenFor))
   })
   return (
     <form class="compact" onSubmit={submit}>
@@ -54,7 +54,6 @@ export function HandlerStep({
           />
         </ErrorsAt>
       </div>
-      <SafeguardsField />
       <ErrorBox error={error} />
       <div class="submit">
         <button class="primary" disabled={busy}>

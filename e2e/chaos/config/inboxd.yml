@@ -11,6 +11,8 @@ handlers:
   - name: unordered
     url: http://{{.}}/unordered
     message_types: [unordered]
+    ordering: none
+    pass_rejected: false
     <<: &both
       sources: [shop]
       concurrency: 32

@@ -102,6 +102,7 @@ func (h *handler) createArgs(source string) []string {
 	args := []string{
 		"handlers", "create", h.name, "--source", source, "--type=order.*", "--timeout", h.timeout.String(),
 		"--max-retry-count", strconv.Itoa(h.retries), "--backoff-base=2s", "--backoff-cap=15s",
+		"--pass-rejected=false", // the judge knows only the attempts of the backoff
 	}
 	if h.pull {
 		args = append(args, "--pull")
@@ -113,6 +114,8 @@ func (h *handler) createArgs(source string) []string {
 	}
 	if h.ordered {
 		args = append(args, "--ordering=key")
+	} else {
+		args = append(args, "--ordering=none")
 	}
 	if h.breaker {
 		args = append(args, "--breaker-failures=5", "--breaker-pause=10s")

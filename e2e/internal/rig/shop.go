@@ -77,13 +77,15 @@ func RegisterShop(t *testing.T, i *Instance) {
 	}, nil)
 }
 
-// RegisterHandler registers a handler for all sources, with short backoffs. If a lease must expire in the test, set a
-// short timeout. The lease is 15 s longer than the timeout.
+// RegisterHandler registers a handler for all sources, with short backoffs. It has no order, extra attempts or breaker,
+// so a test can count its attempts. If a lease must expire in the test, set a short timeout. The lease is 15 s longer
+// than the timeout.
 func RegisterHandler(t *testing.T, i *Instance, name, url string, more map[string]any) {
 	t.Helper()
 	handler := map[string]any{
 		"name": name, "url": url, "sources": []string{"*"}, "timeout": "20s", "concurrency": 20,
 		"backoff_base": "100ms", "backoff_cap": "1s", "max_retry_count": 20,
+		"ordering": "none", "pass_rejected": false, "breaker_failures": 0,
 	}
 	maps.Copy(handler, more)
 	i.Call(t, http.MethodPost, "/handlers", handler, nil)

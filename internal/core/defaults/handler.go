@@ -7,6 +7,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/core/sqsurl"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -148,8 +149,7 @@ func orderFor(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Sou
 		return noOrder
 	}
 
-	// A worker that comes once a day would get only the first message of each key.
-	if h.PullEvery > 0 || slices.Contains(h.Sources, "*") {
+	if !canKeepOrder(h) || slices.Contains(h.Sources, "*") {
 		return noOrder
 	}
 
@@ -164,6 +164,15 @@ func orderFor(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Sou
 		return passingOrder
 	}
 	return noOrder
+}
+
+// canKeepOrder reports whether an order would be of use behind the handler. A worker that comes once a day would get
+// only the first message of each key, and a standard queue of SQS hands its messages out in any order.
+func canKeepOrder(h *inbox.Handler) bool {
+	if address, isSQS := sqsurl.Of(h.URL); isSQS {
+		return address.FIFO()
+	}
+	return h.PullEvery == 0
 }
 
 // orderingKeys says which kinds of key a handler's sources have. A message without a key waits for nothing.

@@ -43,6 +43,7 @@ func TestOrderOfANewHandler(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	const sqs = "sqs://eu-central-1/123456789012/orders"
 	type handler = inbox.Handler
 	for name, c := range map[string]struct {
 		sources, named string
@@ -61,6 +62,8 @@ func TestOrderOfANewHandler(t *testing.T) {
 		"all sources":                 {sources: "* shop", want: none},
 		"only notices":                {sources: "inboxd", want: bare},
 		"a queue as the target":       {"shop", "", func(h *handler) { h.URL = "nats://broker/paid" }, passing},
+		"a standard queue of SQS":     {"outbox", "", func(h *handler) { h.URL = sqs }, none},
+		"a FIFO queue of SQS":         {"shop", "", func(h *handler) { h.URL = sqs + ".fifo" }, passing},
 		"a function":                  {"shop", "", func(h *handler) { h.URL = "func:books" }, passing},
 		"workers":                     {"shop", "", func(h *handler) { h.Pull = true }, "key skip true 5s 0"},
 		"workers that come daily": {
