@@ -55,7 +55,8 @@ func (s *sheet) alteredKeys(old *spec) (keys []string) {
 		next = s.variants[next.replacedBy]
 	}
 
-	from, to := old.messageIdentity(), next.messageIdentity()
+	from := old.messageIdentity()
+	to := next.messageIdentity()
 	for _, key := range []struct {
 		name     string
 		from, to any

@@ -85,7 +85,7 @@
 //	                  notifications, and the documents and libraries that were read). retries continues the sentence
 //	                  "The vendor retries". The page omits a pitfall that begins with "Detail: "
 //	variants          for each name, the keys in which this signature scheme differs from the sheet. A variant with
-//	                  replaces: NAME overrides that earlier variant. NAME still works, and is shown as replaced
+//	                  replaces: NAME overrides that earlier variant. NAME still works, but is no longer listed
 //	default           the variant of a new source that names none; no other variant should replace it. A source has
 //	                  exactly one variant; no other is tried
 //	unnamed           the variant of sources that were stored without one while the default was different. It keeps
@@ -128,7 +128,9 @@
 //	                  URL. One that accepts unsigned requests gets it anyway. inboxd connect also gives one for an
 //	                  unsigned body, id, type or key, and without this key if a warning has the words "path token"
 //	also_unsigned     true if the vendor also sends unsigned requests, so that a few of them don't make a source fail.
-//	                  It applies to all variants. The default is that of the built-in sheet of the same name, or false
+//	                  It applies to all variants. The default is that of the built-in sheet of the same name, or false.
+//	                  An object also accepts one kind of them at a secret URL: when (conditions) and message_type
+//	                  (templates). Such a message has a random id, no keys, and "unverified." before its type
 //	decisions         about: the requests whose answer the vendor acts on, so that inboxd can't answer for the app.
 //	                  connect and doctor warn of them. With types (globs), doctor does so only after one has arrived
 //	advice            what an unchanged app may need, with the command for it. connect prints these texts, with the
@@ -154,7 +156,8 @@
 //	payload           an embedded document: in (a place), encoding (plain, base64, base64url), format (json, xml)
 //	message_id        templates for the message's id, preferably from signed places. {fields: [PLACE, …]} hashes the
 //	                  texts of several places; a place that ends in ? is optional. Next to text or fields, the
-//	                  template apart adds a suffix after ~ that distinguishes messages with the same id
+//	                  template apart adds a suffix after ~ that distinguishes messages with the same id. It may
+//	                  also be a list like fields, in which sha256:PLACE is allowed too
 //	message_type      templates for the type
 //	ordering_key      templates for the ordering key
 //	parent_key        templates for the ordering key of a message's parent, such as a refund's payment. If one has a

@@ -67,12 +67,13 @@ func TestProvidersShow(t *testing.T) {
 	}
 	rig.Local(t, rig.ExitNotFound, "providers", "show", "nobody")
 
-	if strings.Contains(out, "Variant v1") || strings.Contains(rig.Local(t, 0, "providers", "list"), "by-resource") {
+	out += rig.Local(t, 0, "providers", "list")
+	if strings.Contains(out, "Variant v1") || strings.Contains(out, "cko-by-resource") {
 		t.Errorf("providers show or list names a replaced variant:\n%s", out)
 	}
-	out = rig.Local(t, 0, "providers", "show", "stripe", "--variant", "")
+	out = rig.Local(t, 0, "providers", "show", "stripe", "--variant", "unnamed")
 	if !strings.Contains(out, "Variant v1") || !strings.Contains(out, "a change to by-payment alters") {
-		t.Errorf("providers show stripe --variant '':\n%s", out)
+		t.Errorf("providers show stripe --variant unnamed:\n%s", out)
 	}
 	rig.Local(t, rig.ExitNotFound, "providers", "show", "stripe", "--variant", "nobody")
 }

@@ -13,6 +13,7 @@ facts:
     - >-
       The older IPN can't be verified, so it arrives only at a secret URL, with a type such as unverified.payment. IPNs
       aren't ordered, and each retry is a new message. Other unsigned notifications, such as Point's, are refused.
+    - If your app refuses IPNs, turn them off by adding ?source_news=webhooks to each payment's notification_url.
     - Chargebacks and fraud alerts are ordered with their payment.
     - >-
       Merchant orders and claims aren't ordered with their payments. A subscription isn't ordered with its invoices

@@ -55,7 +55,7 @@ type providersShow struct {
 	gateway.CatalogSettings
 	cli.PrintFlags
 	Name    string  `arg:""`
-	Variant *string `placeholder:"V" help:"Also show the variant that a source has, to compare it with the current ones. Give '' if the source names none."`
+	Variant *string `placeholder:"V" help:"Also show the variant that a source has, to compare it with the current ones. For a source that names none, give the word unnamed."`
 }
 
 // shown returns the provider with the variants to show.
@@ -63,8 +63,12 @@ func (cmd *providersShow) shown(p *providers.Provider) (_ *providers.Provider, o
 	if cmd.Variant == nil {
 		return p.Current(), true
 	}
+
 	_, exists := p.Variant(*cmd.Variant)
-	return p.CurrentWith(*cmd.Variant), exists || *cmd.Variant == ""
+	if !exists && *cmd.Variant == "unnamed" {
+		return p.CurrentWith(""), true
+	}
+	return p.CurrentWith(*cmd.Variant), exists
 }
 
 func (cmd *providersShow) Run(c *cli.IO) error {

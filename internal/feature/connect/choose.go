@@ -88,7 +88,7 @@ func Choose(catalog *providers.Catalog, source inbox.Source) (Plan, error) {
 	}
 	v, ok := p.Variant(cmp.Or(source.Variant, p.Unnamed))
 	if !ok {
-		detail := fmt.Sprintf("must be one of %q. %s", p.VariantNames(), p.About)
+		detail := fmt.Sprintf("must be one of %q. %s", p.Current().VariantNames(), p.About)
 		return Plan{}, &inbox.InvalidError{Field: "variant", Detail: detail}
 	}
 	scheme, err := catalog.ResignScheme(&source)
@@ -124,7 +124,7 @@ func variant(p *providers.Provider, v providers.Variant) []Choice {
 	case best != v.Name:
 		c.Reason = "You chose it, but the sheet recommends " + best + "."
 		c.warning = "You chose --variant " + v.Name + ", but " + best + " is recommended. For the difference, see: " +
-			"inboxd providers show " + p.Name
+			"inboxd providers show " + p.Name + " --variant " + v.Name
 	case best == newest(p, p.Default):
 		c.Reason = "The sheet recommends it."
 	}
