@@ -21,19 +21,20 @@ import (
 
 // HandlersCommand is `inboxd handlers`.
 type HandlersCommand struct {
-	List    handlersList          `cmd:"" help:"List the handlers."`
-	Get     handlersGet           `cmd:"" help:"Show a handler and its health."`
-	Create  handlersCreate        `cmd:"" help:"Create a handler, and print the secret that signs its deliveries. The secret is shown only once."`
-	Change  handlersChange        `cmd:"" aliases:"update" help:"Change a handler. Settings whose flags you omit stay unchanged."`
-	Delete  handlersDelete        `cmd:"" help:"Delete a handler. Its unfinished deliveries get the status DISCARDED."`
-	Pause   handlersPause         `cmd:"" help:"Pause deliveries to a handler. Its messages stay queued until you resume it."`
-	Resume  handlersResume        `cmd:"" help:"Resume deliveries to a paused handler, including the messages that were queued."`
-	Secrets handlerSecretsCommand `cmd:"" help:"Manage the secrets that sign deliveries to a handler."`
-	Ping    handlersPing          `cmd:"" help:"Send a handler a test delivery. Exits with status 1 if it fails."`
-	Blocked handlersBlocked       `cmd:"" help:"For a handler that receives messages in order, list the ordering keys that are blocked by a failed delivery."`
-	Tenants handlersTenants       `cmd:"" help:"For a handler with a tenant rate, list the tenants that have waited longest."`
-	Release handlersRelease       `cmd:"" help:"Send the deliveries that a tenant has now without waiting for its rate. Its later messages are limited again."`
-	Try     handlersTry           `cmd:"" help:"Show which recent messages a handler with these filters would receive, and what a transform builds from them. Nothing is delivered."`
+	List         handlersList          `cmd:"" help:"List the handlers."`
+	Get          handlersGet           `cmd:"" help:"Show a handler and its health."`
+	Create       handlersCreate        `cmd:"" help:"Create a handler, and print the secret that signs its deliveries. The secret is shown only once."`
+	Change       handlersChange        `cmd:"" aliases:"update" help:"Change a handler. Settings whose flags you omit stay unchanged."`
+	Delete       handlersDelete        `cmd:"" help:"Delete a handler. Its unfinished deliveries get the status DISCARDED."`
+	Pause        handlersPause         `cmd:"" help:"Pause deliveries to a handler. Its messages stay queued until you resume it."`
+	Resume       handlersResume        `cmd:"" help:"Resume deliveries to a paused handler, including the messages that were queued."`
+	Secrets      handlerSecretsCommand `cmd:"" help:"Manage the secrets that sign deliveries to a handler."`
+	Ping         handlersPing          `cmd:"" help:"Send a handler a test delivery. Exits with status 1 if it fails."`
+	Blocked      handlersBlocked       `cmd:"" help:"For a handler that receives messages in order, list the ordering keys that are blocked by a failed delivery."`
+	Tenants      handlersTenants       `cmd:"" help:"For a handler with a tenant rate, list the tenants that have waited longest."`
+	Release      handlersRelease       `cmd:"" help:"Send the deliveries that a tenant has now without waiting for its rate. Its later messages are limited again."`
+	DismissOrder handlersDismissOrder  `cmd:"" help:"End the finding order_broken without sending anything. A later break is reported again."`
+	Try          handlersTry           `cmd:"" help:"Show which recent messages a handler with these filters would receive, and what a transform builds from them. Nothing is delivered."`
 }
 
 func handlerTable(w io.Writer, handlers []client.HandlerView) {
