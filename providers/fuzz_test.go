@@ -210,6 +210,7 @@ func (mk *mock) steady(items []providers.Item) []providers.Item {
 		items[i].FormerID, _, _ = strings.Cut(items[i].FormerID, "~") // its end may be random, as that of an id
 		items[i].MessageID, items[i].Apart = strings.TrimSuffix(items[i].MessageID, items[i].Apart), ""
 		items[i].Compared = nil // functions are never equal
+		items[i].Scan = nil
 		if mk.random && strings.HasPrefix(items[i].MessageID, "raw:") {
 			items[i].MessageID = "" // after an unusable choice, the id is a hash that includes the suffix
 		}
@@ -223,6 +224,7 @@ func (mk *mock) facts(items []providers.Item) []providers.Item {
 	for i := range items {
 		item := &items[i]
 		item.Body, item.Compared = nil, nil // functions are never equal
+		item.Scan = nil
 		item.Remarks = nil                  // they explain a fact that is missing, also one that isn't signed
 		item.Query, item.QueryHash = "", "" // most providers don't sign it, and Twilio's has the body's hash
 		if item.Derived {
