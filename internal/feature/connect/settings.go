@@ -2,6 +2,7 @@ package connect
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -22,8 +23,14 @@ func ExpandConfig(catalog *providers.Catalog, source *inbox.Source) {
 }
 
 // CheckConfig returns an *inbox.InvalidError for a config that no request can match, unless the source had it before.
-// before is nil for a new source. A mock passes, because its events repeat its config. The catalog may be nil.
+// A mock passes, because its events repeat its config. before is nil for a new source, which must also have the secret
+// that its order needs. The catalog may be nil.
 func CheckConfig(catalog *providers.Catalog, before, source *inbox.Source) error {
+	if name := missingSecret(catalog, source); before == nil && name != "" {
+		detail := fmt.Sprintf("lack %s, without which events can't be ordered; enter it as %s=KEY", name, name)
+		return &inbox.InvalidError{Field: "secrets", Detail: detail}
+	}
+
 	for _, c := range configChoices(catalog, source) {
 		canMatch := len(c.Given) == 0 || c.Unknown() < len(c.Given) || mocksecret.All(source.Secrets)
 		isStored := slices.ContainsFunc(configChoices(catalog, before), func(stored sheetsetup.Choice) bool {
@@ -35,6 +42,15 @@ func CheckConfig(catalog *providers.Catalog, before, source *inbox.Source) error
 		}
 	}
 	return nil
+}
+
+// missingSecret returns the name of the second secret that the source's order needs, if it certainly lacks it.
+func missingSecret(catalog *providers.Catalog, source *inbox.Source) string {
+	mayBeReferenced := len(source.Secrets) > 1 && slices.ContainsFunc(source.Secrets, inbox.Secret.Reference)
+	if catalog == nil || len(source.Secrets) == 0 || mayBeReferenced {
+		return ""
+	}
+	return catalog.Setup(source).OrderNeeds
 }
 
 // ConfigMistake says which config of a stored source no request can match and how to fix it, or returns "".
