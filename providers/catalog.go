@@ -310,10 +310,12 @@ func (s *sheet) readVariant(r *reader, f field, variant spec) {
 			r.fail(replaces, "must name an earlier variant that no other variant replaces")
 		}
 	}
+	replacesSigned := at >= 0 && variant.signature.scheme != "none"
+
 	members := variant.members(r)
 	members["replaces"] = func(node) {}
 	r.object(f.value, members)
-	if at >= 0 && variant.signature.scheme == "none" && !s.verifiesNothing() {
+	if replacesSigned && variant.signature.scheme == "none" {
 		r.fail(f.value, "verifies nothing, so it can't replace another variant")
 	}
 	s.variants[f.name] = variant

@@ -128,7 +128,6 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 			URLWithout: spec.urlWithout,
 		}
 		v.Alters = s.alteredKeys(&spec)
-		v.Warnings = append(v.Warnings, s.repeatWarning(&spec)...)
 		if len(spec.lookupKeys) > 0 { // a variant may replace the sheet's list by an empty one
 			v.LookupKeys = spec.lookupKeys
 		}

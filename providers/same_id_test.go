@@ -151,6 +151,12 @@ func TestSameID(t *testing.T) {
 		{"17track", "a retry", `{"event": "TRACKING_UPDATED", "data": {"number": "$"}}`, "RR1", "RR1", false},
 		{"kuaidi100 url-token-every-abort", "a second abort", `param={"status":"$"}`, "abort", "abort", true},
 		{"kuaidi100 url-token-every-abort", "a retry", `param={"status":"$"}`, "polling", "polling", false},
+		{
+			"worldpay wpg-every-amount", "two equal refunds",
+			`<paymentService><notify><orderStatusEvent><payment><lastEvent>$</lastEvent></payment>
+			</orderStatusEvent></notify></paymentService>`,
+			"REFUNDED", "REFUNDED", true,
+		},
 		{"worldpay", "a retry of an Account Payout", `{"PaymentOutNotification": {"ubr": "$"}}`, "1", "1", false},
 		{"shopify webhooks-by-event", "two products of one action", `{"id": $}`, "1", "2", true},
 		{"shopify webhooks-by-resource", "two products of one action", `{"id": $}`, "1", "2", true},

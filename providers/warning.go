@@ -19,8 +19,7 @@ func (c *Catalog) Warnings(src *inbox.Source) []string {
 		return nil
 	}
 	configured.dropUnusedIdentity()
-	sheet, _ := c.sheet(src.Provider)
-	return slices.Concat(configured.allWarnings(), sheet.repeatWarning(&configured), c.setupWarnings(src))
+	return slices.Concat(configured.allWarnings(), c.setupWarnings(src))
 }
 
 // dropUnusedIdentity removes the templates that a source with these settings never reads.
@@ -51,20 +50,6 @@ func (s *spec) asksForPathToken() bool {
 	}
 	// Users' sheets that were written for 0.4.0 could ask only with these words.
 	return strings.Contains(strings.Join(s.warnings, " "), "path token")
-}
-
-// repeatWarning explains {fresh} if a source may choose its id, and that id is the body's hash or isn't chosen yet.
-func (s *sheet) repeatWarning(of *spec) []string {
-	ids := of.items.identity.over(of.identity).messageID
-	isHash := func(t template) bool {
-		return t.has(place.isBodyHash) && !t.has(func(p place) bool { return !p.isOfBody() })
-	}
-	if !slices.Contains(s.settings, "message_id") || (len(ids) > 0 && !slices.ContainsFunc(ids, isHash)) {
-		return nil
-	}
-	return []string{"With the body's hash as the id, a repeated body is a duplicate and isn't delivered. If the sender " +
-		"repeats bodies on purpose, as Alertmanager does, set message_id to {fresh} in the source's settings. Every " +
-		"request is then a new message, even a retry or a replay."}
 }
 
 // allWarnings returns the sheet's warnings, followed by the warnings that its signature implies.

@@ -13,7 +13,8 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// TestMessagesWithoutAnOrderingKey: the bodies are those of DoorDash Drive's classic API.
+// TestMessagesWithoutAnOrderingKey: the bodies are those of DoorDash Drive's classic API, which an old variant
+// doesn't read.
 func TestMessagesWithoutAnOrderingKey(t *testing.T) {
 	t.Parallel()
 	const (
@@ -22,7 +23,8 @@ func TestMessagesWithoutAnOrderingKey(t *testing.T) {
 	)
 	i := rig.NewWorld(t).Start(t)
 	app := rig.NewDownstream(t, nil).URL
-	i.Expect(t, 0, "connect doordash-drive --name dash --to "+app+" --secret-file "+rig.TempFile(t, "hook:"+password))
+	i.Expect(t, 0, "connect doordash-drive --variant basic --name dash --to "+app+
+		" --secret-file "+rig.TempFile(t, "hook:"+password))
 	post := func(body string) {
 		credentials := base64.StdEncoding.EncodeToString([]byte("hook:" + password))
 		request := &providers.Request{

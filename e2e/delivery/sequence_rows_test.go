@@ -118,7 +118,7 @@ var sequences = map[string]sequence{
 	"wise":        {changes: jsonFields(`"sent_at": "2020-01-01T10:$attempt(00|01):00Z"`)}, // unconfirmed
 	"worldpay":    {},
 	"worldpay wpg": { // Worldpay's plugin has the quotes
-		flags: "--variant wpg", story: "Payments Gateway", vendorTakes: `\[OK\]`, names: "[OK]",
+		flags: "--variant wpg-every-amount", story: "Payments Gateway", vendorTakes: `\[OK\]`, names: "[OK]",
 		success: appAnswer{200, `"[OK]"`}, failure: appAnswer{200, ""},
 	},
 	"xendit":   {},

@@ -37,7 +37,9 @@ facts:
 variants:
   next_gen:
     secrets:
-      secret: the signing secret of the webhook
+      secret:
+        about: the signing secret of the webhook. A payment's webhookUrl has none, and needs variant classic-token
+        not: {"an API key (live_… or test_…)": '(live|test)_[A-Za-z0-9]{30,}'}
     # For 24 h after the secret is renewed, there are two header lines. mollie-api-php also accepts comma-separated
     # values.
     signature:

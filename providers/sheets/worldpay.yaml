@@ -1,8 +1,8 @@
 name: worldpay
 about: >-
   Variant access is for Access Worldpay and Hosted Payment Pages. Ask your Implementation Manager to add the source's
-  URL and enable the Event-Signature header, and enter the shared secret. Variant wpg is for the unsigned XML
-  notifications of the Payments Gateway (Corporate Gateway). In the Merchant Admin Interface, under Integration,
+  URL and enable the Event-Signature header, and enter the shared secret. Variant wpg-every-amount is for the unsigned
+  XML notifications of the Payments Gateway (Corporate Gateway). In the Merchant Admin Interface, under Integration,
   Merchant Channel, enter the URL with http, xml, POST and the response [OK]. It accepts requests from anyone, so only
   its secret URL protects it.
 facts:
@@ -102,6 +102,16 @@ variants:
           <lastEvent>$type</lastEvent>
         </payment><journal journalType="$type"/></orderStatusEvent></notify></paymentService>
     lookup_keys: ["{payload:paymentService.notify.orderStatusEvent@orderCode}"]
+  wpg-every-amount:
+    replaces: wpg
+    advice: ["Captures and refunds have no id, so your app also gets each retry that Worldpay sends of those."]
+    message_id:
+      # Two partial captures or refunds of one day can have the same body.
+      - text: "{fresh}"
+        when:
+          - value: "{payload:paymentService.notify.orderStatusEvent.payment.lastEvent}"
+            matches: CAPTURED|SETTLED.*|.*REFUND.*
+      - body:{sha256:body}
 default: access
 # Partial settlements and refunds have their payment's reference.
 object: []
