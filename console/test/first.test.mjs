@@ -94,6 +94,18 @@ test('the set-up works without a secret and without a service', async t => {
   await look(page, 'first-run-narrow-dark')
 })
 
+test('the set-up shows the secret URL of a source without a handler', async t => {
+  const inboxd = await start(t)
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/start' })
+  await page.getByLabel('Find a provider').fill('adyen')
+  await page.getByRole('button', { name: 'Adyen' }).click()
+  await page.getByLabel('Create a mock').check()
+  await page.getByLabel('Create only the source').check()
+  await page.getByRole('button', { name: 'Create the source' }).click()
+  await page.getByText('Its secret token is shown only once.').waitFor()
+  await page.getByText(/\/in\/adyen\/[A-Z2-7]{26}/).waitFor()
+})
+
 test('the set-up shows why inboxd can’t read an outbox or a queue', async t => {
   const inboxd = await start(t)
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/start' })
@@ -136,7 +148,7 @@ test('a source is shown, changed and deleted', async t => {
   await page.getByRole('tab', { name: 'Settings' }).click()
 
   const setting = word => page.locator('.settings > div', { hasText: word }).locator('dd')
-  assert.equal(await setting('Maximum body size').textContent(), '1.0 MiB default')
+  assert.equal(await setting('Maximum body size').textContent(), '4.0 MiB default')
   assert.equal(await setting('Response deadline').textContent(), '5s default')
   await inboxd.call('PATCH', '/sources/shop', { answer_deadline: '8s' })
 

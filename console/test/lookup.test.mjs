@@ -20,24 +20,24 @@ test('order 2 was paid but not shipped', async t => {
     permanent_statuses: [418]
   })
   const send = (name, body) => inboxd.call('POST', `/sources/${name}/test`, { body_base64: btoa(JSON.stringify(body)) })
-  const charge = (id, type, order_id) => send('payments', { id, type, data: { object: { metadata: { order_id } } } })
+  const charge = (id, type, ref) => send('payments', { id, type, data: { object: { metadata: { ref } } } })
   await charge('evt_a', 'charge.failed', '8')
   const [order] = (await charge('evt_b', 'charge.failed', '9')).messages // an unrelated message has the order's number
   await charge('evt_c', 'charge.succeeded', order)
   await until(async () => (await inboxd.call('GET', '/messages?status=MANUAL_REQUIRED')).items.length === 1)
 
-  // Without lookup keys, the search finds no key and offers the bodies.
+  // Without a lookup key for that field, the search finds no key and offers the bodies.
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/messages?key=' + order })
   await page.getByRole('link', { name: `inboxd’s own message number ${order}` }).waitFor()
   assert.equal(await page.locator('tbody tr').count(), 0, 'the message with that number passes for the order')
   await lookAround(page, 'lookup-empty')
   await page.getByRole('button', { name: 'Search for it in bodies and headers' }).click()
-  await page.getByText(`"metadata":{"order_id":"${order}"}`).waitFor()
+  await page.getByText(`"metadata":{"ref":"${order}"}`).waitFor()
   await lookAround(page, 'lookup-text')
 
+  await inboxd.call('PATCH', '/sources/payments', { lookup_keys: ['{json:data.object.metadata.ref}'] })
   await page.goto('/console/sources/payments?tab=settings')
-  await page.getByText('{json:data.object.metadata.order_id}').waitFor()
-  await page.getByRole('button', { name: 'Use these keys' }).click()
+  await page.getByText('{json:data.object.metadata.order_id}').waitFor() // a key of the sheet
   await page.getByText('Indexed: 3 of 3 have a value').waitFor()
   await lookAround(page, 'lookup-source')
   const data = { id: 'sub_1', custom_data: { order } }
@@ -63,7 +63,7 @@ test('order 2 was paid but not shipped', async t => {
     'order_placed'
   ])
   const paid = await page.locator('tbody tr').first().innerText()
-  for (const part of ['Parked', 'shipping', '418', `Lookup key: {json:data.object.metadata.order_id} = ${order}`])
+  for (const part of ['Parked', 'shipping', '418', `Lookup key: {json:data.object.metadata.ref} = ${order}`])
     assert.ok(paid.includes(part), `the payment's row lacks ${part}: ${paid}`)
   await page.getByRole('link', { name: 'PP77' }).first().waitFor()
   await lookAround(page, 'lookup-timeline')

@@ -89,7 +89,7 @@ func TestKeyOfEachOrder(t *testing.T) {
 		t.Error("the source's token is stored")
 	}
 	const restore = `inboxd sources change shop --settings '{"keep_query":["key"],"url_check":true}'`
-	i.Expect(t, 0, `sources change shop --settings {"url_check":true}`, "lack keep_query", restore)
+	i.Expect(t, 0, `sources change shop --settings {"url_check":true,"keep_query":[]}`)
 
 	pay("2")
 	i.Reported(t, "a finding names the parameter", func() bool {

@@ -30,23 +30,23 @@ func TestPaidButNotShipped(t *testing.T) {
 	send := func(source, body string) {
 		i.Call(t, http.MethodPost, "/sources/"+source+"/test", map[string]any{"body_base64": []byte(body)}, nil)
 	}
-	send("payments", `{"id": "evt_a", "type": "charge.failed", "data": {"object": {"metadata": {"order_id": "9"}}}}`)
-	send("payments", `{"id": "evt_b", "type": "charge.succeeded", "data": {"object": {"metadata": {"order_id": "1"}}}}`)
+	send("payments", `{"id": "evt_a", "type": "charge.failed", "data": {"object": {"metadata": {"ref": "9"}}}}`)
+	send("payments", `{"id": "evt_b", "type": "charge.succeeded", "data": {"object": {"metadata": {"ref": "1"}}}}`)
 	rig.Eventually(t, "only the parked delivery is left", func() bool {
 		return w.Count(t, `SELECT count(*) FROM delivery WHERE status <> 'MANUAL_REQUIRED'`) == 0
 	})
 
 	i.Expect(t, 0, "lookup 1", "No message has 1 as a key", "inboxd messages list --text 1", "--lookup-key",
 		"inboxd's own message number 1 (source payments, type charge.failed)")
-	i.Expect(t, 0, `messages list --text "order_id":"1"`, `body: …`, `{"metadata": {«"order_id": "1"»}}}}`)
+	i.Expect(t, 0, `messages list --text "ref":"1"`, `body: …`, `{"metadata": {«"ref": "1"»}}}}`)
 
-	i.Expect(t, 0, "sources change payments --lookup-key {json:data.object.metadata.order_id}", "Lookup keys:")
+	i.Expect(t, 0, "sources change payments --lookup-key {json:data.object.metadata.ref}", "Lookup keys:")
 	send("parcels", `{"tracking_number": "PP77", "retailer_order_number": "1", "current_state": "order_placed"}`)
 	rig.Eventually(t, "the stored messages are indexed", func() bool {
 		return strings.Contains(i.Command(t, 0, "sources", "get", "payments"), "2 messages, 2 of them with a value")
 	})
 	timeline := regexp.MustCompile(`^RECEIVED .*
-\S+ +payments +charge.succeeded +2 +\{json:data.object.metadata.order_id\} = 1 +shipping +MANUAL_REQUIRED +answered 418
+\S+ +payments +charge.succeeded +2 +\{json:data.object.metadata.ref\} = 1 +shipping +MANUAL_REQUIRED +answered 418
  +books +DONE +-
 \S+ +parcels +\S+ +\d+ +\{json:retailer_order_number\} = 1 +- +UNROUTED +-
 

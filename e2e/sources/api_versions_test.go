@@ -19,7 +19,7 @@ func TestAnEventArrivesOnceInEachAPIVersion(t *testing.T) {
 			t.Parallel()
 			s := newConnectedShop(t, own)
 			if stored {
-				s.Expect(t, 0, "sources change shop"+own, "The new settings lack duplicate")
+				s.Expect(t, 0, `sources change shop --settings {"ordering_key":"{json:id}","duplicate":false}`)
 			}
 			send := func(pending int, versions ...string) {
 				for _, version := range versions {

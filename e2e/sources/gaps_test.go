@@ -108,7 +108,7 @@ func TestGapCheck(t *testing.T) {
 		t.Errorf("the metric counts %v stored events, want 4", stored)
 	}
 
-	if n := w.Count(t, `SELECT count(*) FROM lookup_value`); n != 6 {
+	if n := w.Count(t, `SELECT count(*) FROM lookup_value WHERE lookup_key = '{json:id}'`); n != 6 {
 		t.Errorf("%d events have the value of their lookup key, want all 6, also the fetched ones", n)
 	}
 

@@ -66,7 +66,8 @@ func TestKeepPath(t *testing.T) {
 	t.Parallel()
 	w := newPathWorld(t)
 	token := "/" + pathTokenOfShop
-	w.Expect(t, 0, "connect none --name shop --keep-path --to "+w.app+"/hook/")
+	w.Expect(t, 0, "connect none --name shop --keep-path --to "+w.app+"/hook/ "+
+		`--settings {"message_id":"body:{sha256:body}"}`)
 	w.Expect(t, 0, "sources change shop --path-token-file "+rig.TempFile(t, pathTokenOfShop), "old path token")
 	w.Expect(t, 0, `handlers create refunds --source shop --expression path.startsWith("/refund/") --to `+w.app+"/plain")
 
@@ -195,7 +196,7 @@ func TestOlderFileLeavesKeepPathAndCheckAnswer(t *testing.T) {
 	w := newPathWorld(t)
 	apply := func(source, handler string, want int, texts ...string) {
 		t.Helper()
-		file := rig.YAMLFile(t, "shop.yaml", "sources: [{name: shop, provider: none"+source+"}]\n"+
+		file := rig.YAMLFile(t, "shop.yaml", "sources: [{name: shop, provider: none, access: {path_token: ''}"+source+"}]\n"+
 			"handlers: [{name: shop, sources: [shop], url: '"+w.app+"', as_provider: true"+handler+"}]")
 		w.Expect(t, 0, "apply "+file, texts...)
 		const on = `SELECT keep_path::int + check_answer::int FROM source JOIN handler USING (name)`

@@ -13,7 +13,6 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/queue"
 )
 
@@ -56,21 +55,11 @@ func (s *connectedShop) wantDelivered(t *testing.T, n int) {
 	}
 }
 
-func TestConnectAcceptsALargeEvent(t *testing.T) {
+func TestASheetRaisesTheBodyLimit(t *testing.T) {
 	t.Parallel()
-	s := newConnectedShop(t, "")
-	s.post(t, paymentEvent("large", 1_100_000), http.StatusOK)
-	s.wantDelivered(t, 1)
-
-	generous := s.world.Start(t, func(c *gateway.Config) { c.Settings.BodyLimit = 8 << 20 })
-	const dryRun = " --to http://127.0.0.1:9 --dry-run --json"
-	s.Expect(t, 0, "connect shopify"+dryRun, `"body_limit": 4194304`)
-	s.Expect(t, 0, "connect gitlab --variant secret-token"+dryRun, `"body_limit": 0`)
-	generous.Expect(t, 0, "connect shopify"+dryRun, `"body_limit": 0`)
-	strict := s.world.Start(t, func(c *gateway.Config) { c.Settings.BodyLimit = 64 << 10 })
-	strict.Expect(t, 0, "connect shopify"+dryRun, `"body_limit": 0`)
-	s.Expect(t, 0, "sources create gitlab --provider gitlab --variant secret-token --mock")
-	s.Expect(t, 0, "sources get gitlab --json", `"body_limit": 26214400`)
+	i := rig.NewWorld(t).Start(t)
+	i.Expect(t, 0, "sources create gitlab --provider gitlab --variant secret-token --mock")
+	i.Expect(t, 0, "sources get gitlab --json", `"body_limit": 26214400`)
 }
 
 // during returns a fault in which the event gets a status between a change and the command that undoes it.

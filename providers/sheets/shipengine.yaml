@@ -16,8 +16,8 @@ path_token: true
 warnings:
   - >-
     ShipEngine signs the webhooks of all customers with the same key, and the signature doesn't identify the account.
-    Any other customer can point a webhook at this URL, and it is accepted. Give the source a path token
-    (--new-path-token), and let handlers act only on shipments that you know.
+    Any other customer who knows the URL can point a webhook at it. Keep the URL secret,
+    and let handlers act only on shipments that you know.
 
 variants:
   original: {}

@@ -23,8 +23,8 @@ facts:
 path_token: true
 warnings:
   - >-
-    Wise signs the webhooks of all customers with the same key. Any other customer can point a webhook at this URL,
-    and it is accepted. Give the source a path token (--new-path-token), and let handlers compare
+    Wise signs the webhooks of all customers with the same key. Any other customer who knows the URL can point a
+    webhook at it. Keep the URL secret, and let handlers compare
     data.resource.profile_id with your profile.
 
 variants:

@@ -72,7 +72,7 @@ export function EmptyList({
   sources: Array<Schemas['Source']>
 }): JSX.Element {
   const goesOn = list.found?.next !== undefined
-  const keyless = by === 'key' ? sources.filter(s => !s.lookup_keys?.length) : []
+  const keyless = by === 'key' ? sources.filter(s => !s.lookup_keys?.length && !s.sheet_lookup_keys?.length) : []
   return (
     <div class="empty">
       <h2>{goesOn ? 'No match in the latest messages' : any ? 'No message matches' : 'No messages yet'}</h2>

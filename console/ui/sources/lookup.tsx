@@ -1,23 +1,20 @@
-// The facts about a source's lookup keys: the sheet's suggestions, and the indexing of stored messages.
-import { type JSX, useEffect, useRef, useState } from 'view'
-import { type ApiError, call, type Schemas } from '../api'
+// The facts about a source's lookup keys: those of its sheet, and the indexing of stored messages.
+import { type JSX, useEffect, useRef } from 'view'
+import { call, type Schemas } from '../api'
 import { ConfirmButton } from '../lib/action-dialog'
 import { count } from '../lib/format'
 import { useGet } from '../lib/load'
-import { ErrorBox } from '../lib/page'
 import { Fact } from '../lib/table'
 import { Time } from '../lib/time'
 import type { Me } from '../signin'
 
 interface Props {
   source: Schemas['Source']
-  suggested: string[]
   me: Me
   done: () => void
 }
 
-export function LookupFacts({ source, suggested, me, done }: Props): JSX.Element | null {
-  const [error, setError] = useState<ApiError>()
+export function LookupFacts({ source, me, done }: Props): JSX.Element | null {
   const buttons = useRef<HTMLDivElement>(null)
   // A search that found nothing links here. The page's other sections load later, and move the button.
   useEffect(() => {
@@ -29,20 +26,27 @@ export function LookupFacts({ source, suggested, me, done }: Props): JSX.Element
     )
     observer.observe(place.closest('main')!)
     return () => observer.disconnect()
-  }, [suggested.length])
-  if (source.lookup_keys?.length) return <Indexing key={source.lookup_keys.join()} name={source.name} />
+  }, [])
+  const own = source.lookup_keys ?? []
+  const ofSheet = source.sheet_lookup_keys ?? []
   const save = (lookup_keys: string[]) =>
     call('patch', '/sources/{name}', { path: { name: source.name }, body: { lookup_keys } }).then(done)
+  if (own.length + ofSheet.length > 0)
+    return (
+      <>
+        {ofSheet.length === 0 ? null : (
+          <Fact word="Lookup keys of the sheet">
+            <pre>{ofSheet.join('\n')}</pre>
+          </Fact>
+        )}
+        <Indexing key={[...own, ...ofSheet].join()} name={source.name} />
+      </>
+    )
   return (
-    <Fact word={suggested.length === 0 ? 'Lookup keys' : 'Suggested lookup keys'}>
-      {suggested.length === 0 ? 'none' : <pre>{suggested.join('\n')}</pre>}
+    <Fact word="Lookup keys">
+      none
       {me.may('admin') ? (
         <div ref={buttons} class="buttons">
-          {suggested.length === 0 ? null : (
-            <button type="button" onClick={() => save(suggested).catch(setError)}>
-              Use these keys
-            </button>
-          )}
           <ConfirmButton
             label="Set lookup keys"
             title={`Set the lookup keys of ${source.name}`}
@@ -57,7 +61,6 @@ export function LookupFacts({ source, suggested, me, done }: Props): JSX.Element
           </ConfirmButton>
         </div>
       ) : null}
-      <ErrorBox error={error} />
     </Fact>
   )
 }

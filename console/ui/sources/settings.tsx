@@ -135,7 +135,7 @@ function settingsOf(s: Source, provider: Schemas['Provider'] | undefined): Setti
     {
       field: 'lookup_keys',
       label: 'Lookup keys',
-      hint: 'the fields that people search for, one per line, such as {json:data.order_id}',
+      hint: 'further fields that people search for, one per line, such as {json:data.order_id}',
       input: 'json',
       irrelevant: !s.lookup_keys?.length
     }
@@ -178,10 +178,9 @@ export function SourceSettings({ source: s, provider, me, done }: Props): JSX.El
     )
     done()
   }
-  const suggested = variantOf(provider, s)?.lookup_keys ?? []
   const moreFacts = (
     <>
-      <LookupFacts source={s} suggested={suggested} me={me} done={done} />
+      <LookupFacts source={s} me={me} done={done} />
       {s.queue === '' ? null : (
         <Fact word="Queue">
           <code>{s.queue}</code>

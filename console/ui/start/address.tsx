@@ -35,7 +35,7 @@ export function SourceResult(p: Props): JSX.Element {
         <>
           <p>
             {whereToEnter(vendor, connected)}
-            {connected && source.access.path_token ? ' Its secret token is shown only once.' : ''}
+            {source.access.path_token && !source.url.endsWith('***') ? ' Its secret token is shown only once.' : ''}
           </p>
           <Address url={source.url} provider={source.provider} vendor={vendor} parameter={source.secret_parameter} />
         </>

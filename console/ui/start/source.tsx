@@ -27,9 +27,10 @@ interface Props {
   provider: Schemas['Provider']
   vendor: string
   connected: (made: Schemas['Connected']) => void
+  created: (made: Schemas['Source']) => void
 }
 
-export function SourceStep({ provider, vendor, connected }: Props): JSX.Element {
+export function SourceStep({ provider, vendor, connected, created }: Props): JSX.Element {
   const prefix = useGet('/providers').data?.url_prefix
   const sources = useGet('/sources')
   const taken = sources.data?.items.map(s => s.name) ?? []
@@ -72,7 +73,7 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
     }
     navigate('/start', true) // at /, the overview would replace this page as soon as the source exists
     try {
-      if (alone) await call('post', '/sources', { body: source })
+      if (alone) created(await call('post', '/sources', { body: source }))
       else connected(await call('post', '/connect', { body: { source, url: d['url']! } }))
     } catch (e) {
       setTyped(name)
@@ -117,11 +118,7 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
       {exists ? <AddApp to={[name]}>The source {name} exists. For another source, choose another name.</AddApp> : null}
       {prefix === undefined || own || !needsURL ? null : (
         <div class="wide">
-          <b>URL</b>{' '}
-          <small>
-            for {vendor}
-            {alone ? '' : '; the next step may add a secret token'}
-          </small>
+          <b>URL</b> <small>for {vendor}; the next step may add a secret token</small>
           <Address url={prefix + name} provider={provider.name} vendor={vendor} brief={!alone} />
         </div>
       )}
@@ -139,7 +136,7 @@ export function SourceStep({ provider, vendor, connected }: Props): JSX.Element 
       {own ? null : (
         <label class="check">
           <input type="checkbox" checked={alone} onChange={() => setAlone(!alone)} /> Create only the source. I choose
-          handlers and safeguards myself.
+          its handlers myself.
         </label>
       )}
       {folded.length === 0 ? null : (

@@ -22,6 +22,7 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
   const [chosen, setChosen] = useState<string>()
   const [handler, setHandler] = useState<Created | string>()
   const [latest, setLatest] = useState<Schemas['Connected']>()
+  const [created, setCreated] = useState<Schemas['Source']>()
   const connected = latest?.source.name === name ? latest : undefined
   const handled = (connected ?? handler) !== undefined
   const source = useLoad(
@@ -29,7 +30,8 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
     name
   )
   const provider = useProvider(source.data, chosen)
-  const made = connected?.source ?? source.data // only the first has the path token
+  const answered = connected?.source ?? (created?.name === name ? created : undefined) // only it has the path token
+  const made = answered ?? source.data
   const vendor = provider === undefined ? '' : provider.name === 'hmac' ? 'the sender' : provider.facts.vendor
   const own = provider !== undefined && fetchedKinds.includes(provider.name)
   const isFormShown = provider !== undefined && made === undefined // it needs the room of the later steps' hints
@@ -77,7 +79,13 @@ export function Start({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
               signature are refused and quarantined.
             </p>
           ) : made === undefined ? (
-            <SourceStep key={provider.name} provider={provider} vendor={vendor} connected={setLatest} />
+            <SourceStep
+              key={provider.name}
+              provider={provider}
+              vendor={vendor}
+              connected={setLatest}
+              created={setCreated}
+            />
           ) : (
             <SourceResult source={made} provider={provider} vendor={vendor} connected={connected} />
           )}

@@ -27,13 +27,10 @@ func BriefWarning(warning string, hasPathToken bool) string {
 	if strings.HasSuffix(warning, sheetsetup.DisclosureRisk) {
 		return strings.Replace(warning, "as_provider sends", "inboxd sends", 1)
 	}
-	if !hasPathToken {
+	if !hasPathToken || !strings.HasSuffix(warning, sheetsetup.ReplayAdvice) {
 		return warning
 	}
 
-	if !strings.HasSuffix(warning, sheetsetup.ReplayAdvice) {
-		return strings.Replace(warning, "Give the source a path token (--new-path-token), and", "Keep the URL secret, and", 1)
-	}
 	unsigned := "some values, so keep the URL secret"
 	switch {
 	case strings.HasPrefix(warning, sheetsetup.BodyUnsigned):
