@@ -52,7 +52,8 @@ func TestFormOfAnItem(t *testing.T) {
 		f.Forward(t.Context(), h, "shop", claim, m)
 
 		if string(got.Body) != c.want || string(m.Body) != c.body {
-			t.Errorf("%s: the function got %s, and the message has %s; want %s and %s", name, got.Body, m.Body, c.want, c.body)
+			t.Errorf("%s: the function got %s, and the message has %s; want %s and %s",
+				name, got.Body, m.Body, c.want, c.body)
 		}
 		hasSignature := ProviderHeader(got).Get(originalPrefix+"Webhook-Signature") != ""
 		if isUnchanged := c.want == c.body; hasSignature != isUnchanged {

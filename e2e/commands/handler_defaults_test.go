@@ -30,9 +30,9 @@ func chosenFor(t *testing.T, i *rig.Instance, name string) string {
 		}
 		return setting
 	}
-	text := fmt.Sprintf("%s %s %s %s breaker=%d %s %s %s", h.Ordering, h.WhenParked, word(h.PassRejected, "pass_rejected"),
-		*h.PassAfter, h.BreakerFailures, word(h.KeepAnswers, "keep_answers"), *h.BodyForm,
-		word(h.CheckAnswer, "check_answer"))
+	text := fmt.Sprintf("%s %s %s %s breaker=%d %s %s %s",
+		h.Ordering, h.WhenParked, word(h.PassRejected, "pass_rejected"), *h.PassAfter, h.BreakerFailures,
+		word(h.KeepAnswers, "keep_answers"), *h.BodyForm, word(h.CheckAnswer, "check_answer"))
 	return strings.Join(strings.Fields(text), " ")
 }
 

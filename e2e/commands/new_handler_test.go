@@ -29,7 +29,7 @@ func TestWarningsOfANewHandler(t *testing.T) {
 	expectNo("handlers create early --source stripe --ordering key --since all --to "+app+"/early", overwrite)
 	postEvents(t, i, appSecret, http.StatusOK, "invoice.paid")
 	i.Expect(t, 0, "handlers create ordered --source stripe --ordering key --since all --to "+app+"/ordered", overwrite)
-	expectNo("handlers create unordered --source stripe --since all --to "+app+"/unordered", overwrite)
+	expectNo("handlers create unordered --source stripe --ordering none --since all --to "+app+"/unordered", overwrite)
 
 	i.Expect(t, 0, "connect square --to "+app)
 	i.Expect(t, 0, "handlers create till --source square --as-provider --to "+app+"/till", signedURL)

@@ -14,8 +14,9 @@ import (
 // breakerFailures is the default concurrency, so one failed attempt in each slot opens the breaker.
 const breakerFailures = 10
 
-// passAfter is the default of the first backoff, so a message is passed only if its first retry fails too.
-const passAfter = 5 * time.Second
+// PassAfter is the pass_after of an order by default. It equals the default of the first backoff, so a message is
+// passed only if its first retry fails too.
+const PassAfter = 5 * time.Second
 
 // The names of the settings that Handler chooses.
 const (
@@ -137,7 +138,7 @@ type order struct {
 
 var (
 	noOrder      = order{inbox.OrderingNone, inbox.WhenParkedBlock, true, retries.Grace}
-	passingOrder = order{inbox.OrderingKey, inbox.WhenParkedSkip, true, passAfter}
+	passingOrder = order{inbox.OrderingKey, inbox.WhenParkedSkip, true, PassAfter}
 	strictOrder  = order{inbox.OrderingKey, inbox.WhenParkedBlock, false, retries.Grace}
 )
 

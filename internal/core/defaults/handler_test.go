@@ -36,6 +36,8 @@ func TestOrderOfANewHandler(t *testing.T) {
 		{Name: "shop", Provider: "stripe"},
 		{Name: "keyless", Provider: "standard-webhooks"},
 		{Name: "account", Provider: "xero"},
+		{Name: "items", Provider: "xero", Settings: []byte(`{"items": {"split": true}}`)},
+		{Name: "own", Provider: "github", Settings: []byte(`{"ordering_key": "{json:a}"}`)},
 		{Name: "outbox", Provider: inbox.ProviderOutbox},
 		{Name: "queue", Provider: inbox.ProviderQueue, Queue: "nats://broker/orders"},
 	}
@@ -55,6 +57,8 @@ func TestOrderOfANewHandler(t *testing.T) {
 		"one source has no key":       {sources: "shop keyless", want: passing},
 		"a key for the whole account": {sources: "account", want: none},
 		"one source has such a key":   {sources: "shop account", want: none},
+		"the items of an account":     {sources: "items", want: passing},
+		"the source's own key":        {sources: "own", want: passing},
 		"an outbox":                   {sources: "outbox", want: strict},
 		"an outbox and webhooks":      {sources: "shop outbox", want: strict},
 		"a queue":                     {sources: "queue", want: none},

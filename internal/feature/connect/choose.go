@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/lib/resign"
@@ -17,21 +16,14 @@ import (
 // PathToken is the Setting of the choice for which the caller must generate a secret.
 const PathToken = "path_token"
 
-// breakerFailures is the default concurrency, so one failed attempt in each slot opens the breaker.
-const breakerFailures = 10
-
-// passAfter is the default of the first backoff, so a message is passed only if its first retry fails too.
-const passAfter = 5 * time.Second
-
 // Choice is the decision on one setting of a source or its handler.
 type Choice struct {
 	Setting string // the field's name in the API
 	Value   any    // nil if the setting stays off
 	Reason  string
 
-	shown      string // stands for a Value that is too long to show
-	warning    string // what the user must know of the choice without reading its reason
-	listedLast bool   // it is newer than the others, which keep their places in the list that programs read
+	shown   string // stands for a Value that is too long to show
+	warning string // what the user must know of the choice without reading its reason
 }
 
 // Shown formats the value for people.
@@ -45,7 +37,7 @@ func (c Choice) Shown() string {
 	return cmp.Or(c.shown, fmt.Sprint(c.Value))
 }
 
-// Plan has the choices for a source and for its handler. None of them discards a message.
+// Plan has the choices that connect adds to the defaults of a source and its handler. None discards a message.
 type Plan struct {
 	Variant         providers.Variant // the one that the source has
 	Source, Handler []Choice
@@ -57,15 +49,7 @@ type Plan struct {
 
 // List returns all choices in the order in which they are shown.
 func (p *Plan) List(h *inbox.Handler) []Choice {
-	var first, last []Choice
-	for _, c := range slices.Concat(p.Source, p.Handler, concurrency(h)) {
-		if c.listedLast {
-			last = append(last, c)
-		} else {
-			first = append(first, c)
-		}
-	}
-	return slices.Concat(first, last, p.urlChoice())
+	return slices.Concat(p.Source, p.Handler, concurrency(h), p.urlChoice())
 }
 
 // NeedsSecret reports whether the source can't verify a request without a secret.
@@ -96,15 +80,14 @@ func Choose(catalog *providers.Catalog, source inbox.Source) (Plan, error) {
 		return Plan{}, err
 	}
 	setup := catalog.Setup(&source)
-	hasKey, spans := catalog.OrderingKey(&source)
+	hasKey, _ := catalog.OrderingKey(&source)
 	return Plan{
 		Variant: v,
 		scheme:  scheme,
 		setup:   setup,
 		hasKey:  hasKey,
 		Source:  slices.Concat(variant(p, v), pathToken(scheme, catalog.Exposure(&source)), gapCheck(p, &source)),
-		Handler: slices.Concat(asProvider(scheme), ordering(hasKey, spans, setup.OrderNeeds), recovery(),
-			checkAnswer(scheme)),
+		Handler: asProvider(scheme),
 	}, nil
 }
 
@@ -156,49 +139,6 @@ func gapCheck(p *providers.Provider, source *inbox.Source) []Choice {
 
 func asProvider(scheme resign.Scheme) []Choice {
 	return []Choice{{Setting: "as_provider", Value: true, Reason: scheme.String()}}
-}
-
-func ordering(hasKey bool, spans, needs string) []Choice {
-	reason := "An object's events keep their order of arrival, unless one keeps failing."
-	switch {
-	case !hasKey:
-		return []Choice{{Setting: "ordering", Reason: "The source's messages have no ordering key."}}
-	case spans != "":
-		return []Choice{{Setting: "ordering", Reason: "The key is a whole " + spans + ", so unrelated events would wait."}}
-	case needs != "":
-		reason = unorderedWithout(needs)
-	}
-	return []Choice{{
-		Setting: "ordering", Value: inbox.OrderingKey,
-		Reason: reason,
-	}, {
-		Setting: "when_parked", Value: inbox.WhenParkedSkip,
-		Reason: "A parked event doesn't hold up later ones.",
-	}}
-}
-
-// recovery returns the choices that don't depend on the sheet.
-func recovery() []Choice {
-	return []Choice{{
-		Setting: "breaker_failures", Value: breakerFailures,
-		Reason: "While the app is unreachable, events keep their retries.",
-	}, {
-		Setting: "pass_rejected", Value: true,
-		Reason: "A failing event doesn't block others. It is sent up to 25 times in 10 minutes, then less often.",
-	}, {
-		Setting: "keep_answers", Value: true,
-		Reason: "The start of each answer is kept, in case the app reports an error with 200.",
-	}, {
-		Setting: "pass_after", Value: passAfter.String(), listedLast: true,
-		Reason: "Later events soon pass one that the app rejects, because it may need them first.",
-	}}
-}
-
-func checkAnswer(scheme resign.Scheme) []Choice {
-	if scheme.Answer == nil {
-		return nil
-	}
-	return []Choice{{Setting: "check_answer", Value: true, listedLast: true, Reason: scheme.Answer.String()}}
 }
 
 // concurrency explains the handler's slots, which only the user can choose. They are the first limit that apps meet.

@@ -22,22 +22,15 @@ func TestChoose(t *testing.T) {
 		source source
 		want   string // an empty value means that there is no such choice
 	}{
-		{"ordered", source{Provider: "stripe"}, "ordering=key when_parked=skip as_provider=on breaker_failures=10"},
+		{"the handler", source{Provider: "stripe"}, "as_provider=on ordering= breaker_failures= check_answer="},
 		{"keys", source{Provider: "stripe"}, "lookup_keys= tenant_key= path_token= on_gap=off"},
-		{"the answer's body counts", source{Provider: "alipay"}, "check_answer=on"},
-		{"only the status counts", source{Provider: "adyen"}, "check_answer="},
 		{"API key", source{Provider: "stripe", APIKey: "k", OnGap: inbox.OnGapReport}, "on_gap=report"},
 		{"replaced default", source{Provider: "shopify"}, "variant=deliveries-by-order"},
 		{"chosen variant", source{Provider: "stripe", Variant: "v1"}, "variant=v1"},
 		{"stored without a variant", source{ID: 1, Provider: "stripe"}, "variant=v1"},
-		{"repository", source{Provider: "github"}, "ordering=off when_parked="},
-		{"channel", source{Provider: "slack"}, "ordering=off"},
-		{"account", source{Provider: "xero"}, "ordering=off"},
-		{"items of an account", source{Provider: "xero", Settings: []byte(`{"items": {"split": true}}`)}, "ordering=key"},
-		{"own ordering key", source{Provider: "github", Settings: []byte(`{"ordering_key": "{json:a}"}`)}, "ordering=key"},
-		{"no signature and no key", source{Provider: "none"}, "path_token=on ordering=off"},
+		{"no signature", source{Provider: "none"}, "path_token=on"},
 		{"one key for all customers", source{Provider: "wise"}, "path_token=on"},
-		{"password", source{Provider: "chargebee"}, "path_token= as_provider=on pass_rejected=on keep_answers=on"},
+		{"password", source{Provider: "chargebee"}, "path_token= as_provider=on"},
 	} {
 		plan, err := connect.Choose(catalog, c.source)
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -15,7 +16,7 @@ func keepsOrder(h *inbox.Handler, s *inbox.Source) bool {
 }
 
 func passSooner(h *inbox.Handler) string {
-	return fmt.Sprintf("inboxd handlers change %s --pass-after %s", h.Name, passAfter)
+	return fmt.Sprintf("inboxd handlers change %s --pass-after %s", h.Name, defaults.PassAfter)
 }
 
 // StrictOrderWarnings has a warning if a change gives a handler strict order at a source with parent keys. before is
