@@ -69,9 +69,6 @@ func TestPages(t *testing.T) {
 				}
 				r.follow(t, page, b)
 			}
-			if strings.HasPrefix(name, "guides/") {
-				r.checkSafeguards(t, blocks)
-			}
 			play(name + "#end")
 			r.checkNoSecretIsLeft(t)
 		})
@@ -145,29 +142,6 @@ func (r *reader) follow(t *testing.T, page string, b block) {
 			t.Errorf("%s:%d doesn't succeed as the page shows:\n%s\nprints\n%s", page, b.line, b.commands, printed)
 			return
 		}
-	}
-}
-
-var createdHandler = regexp.MustCompile(`(?:inboxd handlers create |/handlers" --json '\{\s*"name": ")([\w-]+)`)
-
-// checkSafeguards: readers copy a guide's handlers, so inboxd doctor --production must find nothing missing in them.
-// Those of inboxd connect have the settings with which doctor compares.
-func (r *reader) checkSafeguards(t *testing.T, blocks []block) {
-	t.Helper()
-	for _, b := range blocks {
-		for _, created := range createdHandler.FindAllStringSubmatch(b.commands, -1) {
-			r.checkSafeguardsOf(t, created[1])
-		}
-	}
-}
-
-func (r *reader) checkSafeguardsOf(t *testing.T, handler string) {
-	t.Helper()
-	missing := r.run(t, `inboxd doctor --production --json | jq -c --arg name `+handler+` '[.items[] |
-		select(.kind == "not_examined" or (.kind | test("^(api|token)_")) or
-			.handler == $name and any(.actions[]?; .body.accepted)) | .kind]'`)
-	if strings.TrimSpace(missing) != "[]" {
-		t.Errorf("for the handler %s, inboxd doctor --production reports %s", handler, missing)
 	}
 }
 

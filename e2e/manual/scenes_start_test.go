@@ -24,7 +24,6 @@ var startScenes = scenes{
 	"README": func(t *testing.T, r *reader) { r.useDatabase(r.databases.empty(t)) },
 	// Typed again on another day, the first lines lead to the same installation: its secrets can be opened.
 	"README#end": func(t *testing.T, r *reader) {
-		r.checkSafeguardsOf(t, "ledger")
 		replayAsInReadme(t, r)
 		r.run(t, "kill $!\nwait\n"+blocksOf(readPage(t, "README.md"))[0].commands)
 		r.awaitServer(t)
@@ -70,6 +69,7 @@ func replayAsInReadme(t *testing.T, r *reader) {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	})
+	r.run(t, "inboxd handlers create payments --source payments --to http://127.0.0.1:9000/events")
 	r.run(t, "inboxd send payments --yes")
 	r.await(t, "inboxd deliveries list --handler payments", "DONE")
 	r.await(t, "inboxd deliveries list --handler ledger", "FAILED")

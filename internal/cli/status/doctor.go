@@ -32,7 +32,7 @@ type DoctorCommand struct {
 	gateway.SecretSettings
 	cli.PrintFlags
 
-	Production bool     `help:"Also report each missing safeguard, such as a spool, alerts or ordering."`
+	Production bool     `help:"Also report each missing safeguard, such as a spool or alerts."`
 	Accept     []string `placeholder:"ID" xor:"decision" help:"Accept a finding of --production, which then is only a note."`
 	Reopen     []string `placeholder:"ID" xor:"decision" help:"Undo --accept."`
 }

@@ -47,7 +47,7 @@ var examples = map[string][]string{
 		"inboxd handlers create books --to https://books.example.com/events --source shop --type 'payment_intent.*'",
 		"inboxd handlers create tax --to https://tax.example.com/events --source shop --since 7d",
 	},
-	"handlers change":         {"inboxd handlers change books --concurrency 20 --breaker-failures 10"},
+	"handlers change":         {"inboxd handlers change books --concurrency 20 --timeout 1m"},
 	"handlers delete":         {"inboxd handlers delete books"},
 	"handlers pause":          {"inboxd handlers pause books --reason 'release 7'"},
 	"handlers resume":         {"inboxd handlers resume books"},
