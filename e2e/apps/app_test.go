@@ -1,10 +1,11 @@
 //go:build apps
 
-// Package apps_test puts failing apps behind real instances with the settings of inboxd connect, in real time. It takes
+// Package apps_test puts failing apps behind real instances with the default settings, in real time. It takes
 // about 30 minutes, so it runs only with `.ci/run --long`. internal/core/retries tests the same apps in simulated time.
 package apps_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -32,9 +33,13 @@ type event struct {
 			ID      string `json:"id"`
 			Kind    string `json:"object"`
 			Version int    `json:"version"`
+			Payment string `json:"payment_intent,omitempty"` // of a refund
 		} `json:"object"`
 	} `json:"data"`
 }
+
+// changes returns the object whose state the event overwrites.
+func (e *event) changes() string { return cmp.Or(e.Data.Object.Payment, e.Data.Object.ID) }
 
 func eventID(object string, version int) string { return fmt.Sprintf("evt_%s_%d", object, version) }
 
@@ -117,27 +122,35 @@ func (a *app) handle(e *event) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.runs++
-	if e.Data.Object.Version < a.state[e.Data.Object.ID] {
+	if e.Data.Object.Version < a.state[e.changes()] {
 		a.outOfOrder++
 	}
-	a.state[e.Data.Object.ID] = e.Data.Object.Version
+	a.state[e.changes()] = e.Data.Object.Version
 	if a.doneAt[e.ID].IsZero() {
 		a.doneAt[e.ID] = time.Now()
 	}
 }
 
-// send posts the next event of an object to the last instance. The app is to handle it, unless the object's name begins
-// with "bad" and the event is its first.
+// send posts the next event of an object.
 func (a *app) send(object, eventType string) {
 	e := event{Type: eventType}
 	a.mu.Lock()
 	a.versions[object]++
 	e.Data.Object.ID, e.Data.Object.Kind, e.Data.Object.Version = object, "customer", a.versions[object]
 	e.ID = eventID(object, a.versions[object])
-	if (eventType == created || eventType == updated) && !e.isBad() {
-		a.sentAt[e.ID], a.newest[object] = time.Now(), a.versions[object]
-	}
 	a.mu.Unlock()
+	a.post(e)
+}
+
+// post sends an event to the last instance. The app is to handle it, unless its type is ignored or unknown, or the
+// object's name begins with "bad" and the event is its first.
+func (a *app) post(e event) {
+	if e.Type != ignored && e.Type != unknown && !e.isBad() {
+		a.mu.Lock()
+		a.sentAt[e.ID] = time.Now()
+		a.newest[e.changes()] = e.Data.Object.Version
+		a.mu.Unlock()
+	}
 	body, _ := json.Marshal(e)
 	url := a.processes[len(a.processes)-1].Public + "/in/stripe"
 	r, _ := http.NewRequestWithContext(a.t.Context(), http.MethodPost, url, strings.NewReader(string(body)))

@@ -17,8 +17,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
@@ -26,7 +24,8 @@ import (
 
 // TestSequences connects an app for each row of sequences, with the command of the provider's page. The vendor sends
 // three updates of one object, the app fails once at the first, and finally the vendor sends the first again. The app
-// accepts each update once and in order, or connect has said why not.
+// accepts each update once and in order, or connect has said why not. Each row also runs the plain way, with sources
+// create and handlers create, for an app that was written for inboxd.
 func TestSequences(t *testing.T) {
 	t.Parallel()
 	catalog, err := providers.Embedded()
@@ -43,31 +42,41 @@ func TestSequences(t *testing.T) {
 	page := rig.Local(t, 0, "providers", "list", "--markdown")
 	w, i := startWithPublicURL(t)
 	for _, name := range slices.Sorted(maps.Keys(sequences)) {
-		t.Run(name, func(t *testing.T) {
+		t.Run(name+"/connect", func(t *testing.T) {
 			r := &sequenceRun{sequence: sequences[name], w: w, i: i, stored: make(chan struct{})}
 			r.checkPromises(t, r.connect(t, catalog, r.command(t, page, name)))
-			updates := r.allUpdates(t, r.vendor.source.Provider)
-			requests := make([]*providers.Request, len(updates))
-			for n, u := range updates {
-				requests[n] = r.vendor.sign(t, r.url, u, n, firstAttempt)
-				r.send(t, requests[n])
-			}
-			ids := r.messageIDs(t)
-			if len(ids) != len(updates) {
-				t.Fatalf("%d updates are stored as the messages %q", len(updates), ids)
-			}
-			r.failsAt = ids[0]
-			close(r.stored)
-
-			t.Parallel() // only now, so that all rows wait for their retry together
-			r.checkAccepted(t, ids)
-			if !r.signsOnce {
-				requests[0] = r.vendor.sign(t, r.url, updates[0], 0, secondAttempt)
-			}
-			r.send(t, requests[0])
-			r.checkResend(t, ids)
+			r.play(t)
+		})
+		t.Run(name+"/plain", func(t *testing.T) {
+			r := &sequenceRun{sequence: sequences[name], w: w, i: i, stored: make(chan struct{})}
+			r.checkOrderPromise(t, r.createPlain(t, catalog, r.command(t, page, name)))
+			r.play(t)
 		})
 	}
+}
+
+// play sends the updates and the resend, and checks what the app accepts.
+func (r *sequenceRun) play(t *testing.T) {
+	updates := r.allUpdates(t, r.vendor.source.Provider)
+	requests := make([]*providers.Request, len(updates))
+	for n, u := range updates {
+		requests[n] = r.vendor.sign(t, r.url, u, n, firstAttempt)
+		r.send(t, requests[n])
+	}
+	ids := r.messageIDs(t)
+	if len(ids) != len(updates) {
+		t.Fatalf("%d updates are stored as the messages %q", len(updates), ids)
+	}
+	r.failsAt = ids[0]
+	close(r.stored)
+
+	t.Parallel() // only now, so that all rows wait for their retry together
+	r.checkAccepted(t, ids)
+	if !r.signsOnce {
+		requests[0] = r.vendor.sign(t, r.url, updates[0], 0, secondAttempt)
+	}
+	r.send(t, requests[0])
+	r.checkResend(t, ids)
 }
 
 // sequenceRun has the vendor, the source and the app of one row.
@@ -122,33 +131,57 @@ func (r *sequenceRun) command(t *testing.T, page, row string) commandLine {
 	return c
 }
 
-// connect runs the command with the app's URL and generated secrets, and returns its output as one line. A source that
-// would fetch the vendor's public keys gets generated ones too.
+// connect runs the command with the app's URL and generated secrets, and returns its output as one line.
 func (r *sequenceRun) connect(t *testing.T, catalog *providers.Catalog, c commandLine) string {
 	t.Helper()
-	plan, err := connect.Choose(catalog, inbox.Source{Provider: c[1], Variant: c.flag("--variant")})
-	if err != nil {
-		t.Fatal(err)
+	r.name = cmp.Or(c.flag("--name"), c[1])
+	c, app := r.prepare(t, catalog, c)
+	if scheme, _ := catalog.ResignScheme(&r.vendor.source); scheme.Kind != resign.Token {
+		r.library = r.vendor.verifier(t, update{})
 	}
-	account, err := mocksource.Shared(catalog, c[1], plan.Variant.Name)
+	return r.createSource(t, append(c, "--to", app))
+}
+
+// createPlain creates the source with the flags of connect's command, and a handler without any setting. It returns
+// what the second command has printed, as one line.
+func (r *sequenceRun) createPlain(t *testing.T, catalog *providers.Catalog, c commandLine) string {
+	t.Helper()
+	r.name = cmp.Or(c.flag("--name"), c[1]) + "-plain"
+	r.success = appAnswer{} // only an app for the provider gives its answers
+	r.failure = appAnswer{}
+	c, app := r.prepare(t, catalog, c.without("--name"))
+	r.createSource(t, slices.Concat([]string{"sources", "create", r.name, "--provider"}, c[1:]))
+	out, _ := r.i.Say(t, 0, "handlers", "create", r.name, "--source", r.name, "--to", app)
+	return strings.Join(strings.Fields(out), " ")
+}
+
+// prepare makes the vendor, and starts the app. It returns connect's command with generated secrets and without --to,
+// and the app's URL. A source that would fetch the vendor's public keys gets generated ones too.
+func (r *sequenceRun) prepare(t *testing.T, catalog *providers.Catalog, c commandLine) (_ commandLine, url string) {
+	t.Helper()
+	p, _ := catalog.Provider(c[1])
+	account, err := mocksource.Shared(catalog, p.Name, cmp.Or(c.flag("--variant"), p.Default))
 	if err != nil {
 		t.Fatal(err)
 	}
 	account.Settings = []byte(c.flag("--settings"))
-	r.vendor, r.name = newVendor(t, *account), cmp.Or(c.flag("--name"), c[1])
-	if scheme, _ := catalog.ResignScheme(account); scheme.Kind != resign.Token {
-		r.library = r.vendor.verifier(t, update{})
-	}
+	r.vendor = newVendor(t, *account)
 
-	app := rig.NewDownstream(t, func(w http.ResponseWriter, req *http.Request, body []byte) { r.serve(t, w, req, body) })
 	secrets := account.Secrets
 	if c.flag("--secret-file") != "" && !r.allSecrets {
 		secrets = secrets[:min(1, len(secrets))]
 	}
-	c = append(c.without("--secret-file").without("--to"), "--to", app.URL+"/webhooks")
+	c = c.without("--secret-file").without("--to")
 	for _, secret := range secrets {
 		c = append(c, "--secret-file", rig.TempFile(t, secret.Reveal()))
 	}
+	app := rig.NewDownstream(t, func(w http.ResponseWriter, req *http.Request, body []byte) { r.serve(t, w, req, body) })
+	return c, app.URL + "/webhooks"
+}
+
+// createSource runs a command, keeps the URL that it prints, and returns its output as one line.
+func (r *sequenceRun) createSource(t *testing.T, c commandLine) string {
+	t.Helper()
 	out, warnings := r.i.Say(t, 0, c...)
 	r.url = regexp.MustCompile(`https://hooks\.example/in/\S+`).FindString(out)
 	return strings.Join(strings.Fields(out+warnings), " ")
@@ -213,13 +246,19 @@ func (r *sequenceRun) messageIDs(t *testing.T) (ids []string) {
 	return ids
 }
 
-func (r *sequenceRun) checkPromises(t *testing.T, output string) {
+func (r *sequenceRun) checkOrderPromise(t *testing.T, output string) {
 	t.Helper()
 	const ordered = "Related events keep their order"
-	rig.WantTexts(t, "the output of connect", output, cmp.Or(r.unordered, ordered), r.repeated, r.names)
+	rig.WantTexts(t, "the output", output, cmp.Or(r.unordered, ordered))
 	if r.unordered == anyOrder && strings.Contains(output, ordered) {
-		t.Errorf("connect promises an order: %s", output)
+		t.Errorf("the output promises an order: %s", output)
 	}
+}
+
+func (r *sequenceRun) checkPromises(t *testing.T, output string) {
+	t.Helper()
+	r.checkOrderPromise(t, output)
+	rig.WantTexts(t, "the output of connect", output, r.repeated, r.names)
 	if r.library == nil {
 		rig.WantTexts(t, "the output of connect", output, "can't rely on the provider's signature")
 	}
