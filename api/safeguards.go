@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/connect"
@@ -18,18 +19,7 @@ func (s *server) ListSafeguards(
 	if err != nil {
 		return nil, err
 	}
-	var found []inbox.Finding
-	for _, m := range missing {
-		open, label, flag := m.Severity != inbox.SeverityNote, "Accept", "--accept "
-		if !open {
-			label, flag = "Reopen", "--reopen "
-		}
-		m.Actions = []inbox.FindingAction{{
-			Label: label, Operation: "AcceptFinding", Method: http.MethodPost, Path: "/safeguards/accept",
-			Body: map[string]any{"id": m.ID(), "accepted": open}, Command: "inboxd doctor " + flag + m.ID(),
-		}}
-		found = append(found, m.Finding)
-	}
+	found := withDecisions(missing)
 	sources, err := s.sourcesInReach(ctx)
 	if err != nil {
 		return nil, err
@@ -48,6 +38,22 @@ func (s *server) ListSafeguards(
 	return ListSafeguards200JSONResponse{Instance: s.cfg.Instance, Version: s.cfg.Version, Items: showFindings(found)}, nil
 }
 
+// withDecisions gives each finding the action that accepts or reopens it.
+func withDecisions(missing []connect.Missing) (found []inbox.Finding) {
+	for _, m := range missing {
+		label, flag := "Accept", "--accept "
+		if m.Accepted {
+			label, flag = "Reopen", "--reopen "
+		}
+		m.Actions = []inbox.FindingAction{{
+			Label: label, Operation: "AcceptFinding", Method: http.MethodPost, Path: "/safeguards/accept",
+			Body: map[string]any{"id": m.ID(), "accepted": !m.Accepted}, Command: "inboxd doctor " + flag + m.ID(),
+		}}
+		found = append(found, m.Finding)
+	}
+	return found
+}
+
 // AcceptFinding handles POST /safeguards/accept.
 func (s *server) AcceptFinding(
 	ctx context.Context, request AcceptFindingRequestObject,
@@ -56,6 +62,11 @@ func (s *server) AcceptFinding(
 	if err != nil {
 		return nil, err
 	}
+	open, err := s.openSources(ctx)
+	if err != nil {
+		return nil, err
+	}
+	missing = append(missing, open...)
 	i := slices.IndexFunc(missing, func(m connect.Missing) bool { return m.ID() == request.Body.ID })
 	if i < 0 {
 		return nil, notFound("finding", request.Body.ID)
@@ -93,7 +104,53 @@ func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missi
 		return len(page.Items) > 0
 	}
 	missing = append(missing, connect.Review(s.cfg.Catalog, sources, handlers, changeable, has)...)
-	return missing, cmp.Or(failed, s.cfg.Safeguards.MarkAccepted(ctx, missing))
+	accepted, err := s.cfg.Safeguards.Acceptances(ctx)
+	if err := cmp.Or(failed, err); err != nil {
+		return nil, err
+	}
+	accepted.Mark(missing)
+
+	for _, source := range sources {
+		old, err := s.cfg.Safeguards.OldSource(ctx, s.cfg.Catalog, source, handlers, accepted)
+		if err != nil {
+			return nil, err
+		}
+		missing = append(missing, old...)
+	}
+	for _, h := range handlers {
+		if changeable(h) {
+			missing = append(missing, connect.OldHandler(s.cfg.Catalog, h, sources, accepted)...)
+		}
+	}
+	return missing, nil
+}
+
+// openSourcesTimeout is short, because GET /findings must still answer while the database hangs.
+const openSourcesTimeout = 2 * time.Second
+
+// openSources returns the findings about stored sources that anybody can feed. It reads the database only if there is
+// such a source, because the console asks for the findings all the time.
+func (s *server) openSources(ctx context.Context) (missing []connect.Missing, _ error) {
+	if s.cfg.Safeguards == nil || s.cfg.Catalog == nil {
+		return nil, nil
+	}
+	open := slices.DeleteFunc(slices.Clone(s.cfg.Safeguards.Sources()), func(source *inbox.Source) bool {
+		return !within(ctx).Source(source.ID) || !connect.IsOpen(s.cfg.Catalog, source)
+	})
+	if len(open) == 0 {
+		return nil, nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, openSourcesTimeout)
+	defer cancel()
+	accepted, err := s.cfg.Safeguards.Acceptances(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, source := range open {
+		missing = append(missing, connect.OpenSource(s.cfg.Catalog, source, accepted)...)
+	}
+	return missing, nil
 }
 
 // mayChange reports whether an admin with the token's scope could change a handler.

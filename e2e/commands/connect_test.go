@@ -113,24 +113,24 @@ func TestDoctorProduction(t *testing.T) {
 	}
 	const (
 		ofInstallation = "no_spool no_alerts no_heartbeat"
-		ofSource       = " mock_secret no_variant no_lookup_keys no_tenant_key"
-		ofHandler      = " no_as_provider no_ordering no_breaker_failures no_pass_rejected no_keep_answers"
+		ofSource       = " mock_secret"
+		ofHandler      = " old_defaults"
 	)
-	i.Expect(t, 0, "sources create shop --provider stripe --variant v1 --mock")
-	create := "handlers create books --source shop --to " + app.URL
-	i.Expect(t, 0, create)
+	i.Expect(t, 0, "sources create shop --provider stripe --mock")
+	create := "handlers create books --source shop --to " + app.URL + oldSettings
+	storeAsOld(t, w, i, create)
 	want(i, ofInstallation+ofSource+ofHandler)
 	if plain := rig.Kinds(i.Findings(t)); slices.Contains(plain, "no_spool") {
 		t.Errorf("doctor finds %v", plain)
 	}
 
 	// An acceptance ends when it is reopened, and with its handler.
-	i.Expect(t, 0, "doctor --accept no_spool --accept no_ordering:books")
-	want(i, "no_alerts no_heartbeat"+ofSource+strings.Replace(ofHandler, " no_ordering", "", 1))
+	i.Expect(t, 0, "doctor --accept no_spool --accept old_defaults:handler:books")
+	want(i, "no_alerts no_heartbeat"+ofSource)
 	i.Expect(t, 0, "doctor --reopen no_spool")
 	i.Expect(t, 0, "audit", "finding.accept", "finding.reopen")
 	i.Expect(t, 0, "handlers delete books")
-	i.Expect(t, 0, create)
+	storeAsOld(t, w, i, create)
 	want(i, ofInstallation+ofSource+ofHandler)
 
 	// Each command removes its finding.

@@ -31,16 +31,12 @@ func TestCheckAnswer(t *testing.T) {
 		})
 	}
 
-	// Without the setting, only doctor knows of the rule.
-	i.Expect(t, 0, "handlers create books --source pay --as-provider --max-retry-count 0 --to "+app.URL)
+	// Without the setting, each 200 is a success.
+	i.Expect(t, 0, "handlers create books --source pay --as-provider --check-answer=false --max-retry-count 0"+
+		" --to "+app.URL)
 	number := pay.send(t, i, time.Now())
 	await(1, 0)
-	note := i.Finding(t, "answer_unchecked")
-	if note.Severity != client.SeverityNote {
-		t.Errorf("the finding has the severity %s, want a note", note.Severity)
-	}
-	i.Shell(t, note.Commands[0])
-	i.AwaitNoFinding(t, "answer_unchecked")
+	i.Expect(t, 0, "handlers change books --check-answer")
 
 	const failure = "answered 200 with the text fail; the provider expects the text success"
 	i.Expect(t, 1, "handlers ping books", failure, "lacks the provider's signature", "refused the ping")

@@ -44,17 +44,14 @@ func needsSecond(t *testing.T) (url string, requests *atomic.Int64) {
 	})
 }
 
-// noteCommands returns the commands of a note of doctor --production, or nil if it has no such note.
-func noteCommands(t *testing.T, i *rig.Instance, kind string) []string {
+// offersVariant reports whether doctor --production has a command for the old source that is safe at this moment.
+func offersVariant(t *testing.T, i *rig.Instance) bool {
 	t.Helper()
 	var all client.FindingList
 	i.Call(t, http.MethodGet, "/safeguards", nil, &all)
-	for _, f := range all.Items {
-		if f.Kind == kind && f.Severity == client.SeverityNote {
-			return f.Commands
-		}
-	}
-	return nil
+	return slices.ContainsFunc(all.Items, func(f client.Finding) bool {
+		return f.Kind == "old_defaults" && f.Source != nil && len(f.Commands) > 0
+	})
 }
 
 func TestACheckoutPassesItsInvoice(t *testing.T) {
@@ -75,30 +72,11 @@ func TestACheckoutPassesItsInvoice(t *testing.T) {
 	}
 }
 
-func TestPassAfterIsOffered(t *testing.T) {
+func TestStrictOrderWithParentsIsWarnedOf(t *testing.T) {
 	t.Parallel()
-	_, i := connectApp(t, "http://127.0.0.1:9", " --variant objects")
-	const sooner, blocks = "inboxd handlers change books --pass-after 5s", "strict order blocks both"
-	i.Expect(t, 0, "handlers create books --source app --to http://127.0.0.1:9/books --ordering key")
-	if got := noteCommands(t, i, "no_parent_key"); got != nil {
-		t.Errorf("beside a strict handler, doctor advises %q", got)
-	}
-	i.Expect(t, 0, "handlers change books --pass-rejected --json", `"pass_after": "45s"`)
-	if export := i.Command(t, 0, "export"); strings.Count(export, "pass_after") != 1 {
-		t.Errorf("want pass_after only at the handler of connect:\n%s", export)
-	}
-	commands := noteCommands(t, i, "no_parent_key")
-	if len(commands) != 2 || commands[0] != sooner || noteCommands(t, i, "no_pass_after") != nil {
-		t.Fatalf("no_parent_key has the commands %q, and must be the only note", commands)
-	}
-	i.Shell(t, commands[1])
-	if got := noteCommands(t, i, "no_pass_after"); !slices.Equal(got, []string{sooner}) {
-		t.Errorf("no_pass_after has the commands %q", got)
-	}
-	i.Shell(t, sooner)
-	if noteCommands(t, i, "no_pass_after") != nil {
-		t.Error("the note has outlasted its command")
-	}
+	_, i := connectApp(t, "http://127.0.0.1:9", "")
+	const blocks = "strict order blocks both"
+	i.Expect(t, 0, "handlers create books --source app --to http://127.0.0.1:9/books", "!"+blocks)
 	i.Expect(t, 0, "handlers change books --pass-rejected=false", blocks)
 	i.Expect(t, 0, "handlers create mails --source * --to http://127.0.0.1:9/mails --ordering key", blocks)
 	_, warnings := i.Say(t, 0, "handlers", "change", "mails", "--concurrency", "5")
@@ -111,15 +89,16 @@ func TestParentKeyWaitsForABrokenOrder(t *testing.T) {
 	t.Parallel()
 	url, _ := needsSecond(t)
 	w, i := connectApp(t, url, " --variant objects")
+	w.Exec(t, `UPDATE source SET safe_defaults = false`)
 	postOfSubscription(t, i, "first", "invoice", 0)
 	postOfSubscription(t, i, "second", "invoice", 1)
 	awaitDone(t, w, 2)
-	if got := noteCommands(t, i, "no_parent_key"); got != nil {
-		t.Errorf("while the order is broken, doctor advises %q", got)
+	if offersVariant(t, i) {
+		t.Error("while the order is broken, doctor advises the variant")
 	}
 	restoreOrder(t, w, i, "2")
 	rig.Eventually(t, "the leader has seen the replay, and doctor offers the variant", func() bool {
-		return orderFinding(t, i) == nil && noteCommands(t, i, "no_parent_key") != nil
+		return orderFinding(t, i) == nil && offersVariant(t, i)
 	})
 }
 

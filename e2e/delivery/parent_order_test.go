@@ -184,44 +184,18 @@ func TestSiblingsAreNotDroppedOrParked(t *testing.T) {
 	w.CheckClean(t)
 }
 
-// A stored source keeps its keys and doctor's exit status. The note is shown only while its command is safe.
+// A stored source keeps its keys until an operator runs the command of doctor.
 func TestParentKeyIsOffered(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
 	i := w.Start(t)
-	findings := func() (found []client.Finding) {
-		var all client.FindingList
-		i.Call(t, http.MethodGet, "/safeguards", nil, &all)
-		return slices.DeleteFunc(all.Items, func(f client.Finding) bool { return f.Source == nil })
-	}
 	i.Expect(t, 0, "connect stripe --variant objects --to "+rig.NewDownstream(t, nil).URL+
 		" --secret-file "+rig.TempFile(t, storySecret), "by-payment is recommended")
-	i.Expect(t, 0, "handlers pause stripe")
+	w.Exec(t, `UPDATE source SET safe_defaults = false`)
 	postRefund(t, i, "a", 1)
-	if len(findings()) > 0 {
-		t.Errorf("with a backlog, the findings are %v", rig.Kinds(findings()))
-	}
-	i.Expect(t, 0, "handlers resume stripe")
-	rig.Eventually(t, "it is delivered", func() bool { return w.Count(t, `SELECT count(*) FROM delivery`) == 0 })
+	rig.Eventually(t, "it is delivered, and doctor offers the variant", func() bool { return offersVariant(t, i) })
 
-	for _, change := range [][2]string{
-		{`sources change stripe --settings {"ordering_key":"{json:id}"}`, "sources change stripe --settings {}"},
-		{"handlers change stripe --ordering none", "handlers change stripe --ordering key"},
-	} {
-		i.Expect(t, 0, change[0])
-		if len(findings()) > 0 {
-			t.Errorf("after %s, the findings are %v", change[0], rig.Kinds(findings()))
-		}
-		i.Expect(t, 0, change[1])
-	}
-	found := findings()
-	if len(found) != 1 || found[0].Kind != "no_parent_key" || found[0].Severity != client.SeverityNote {
-		t.Fatalf("the findings are %+v, want the note no_parent_key", found)
-	}
-	i.Shell(t, found[0].Commands[0])
-	if len(findings()) > 0 {
-		t.Errorf("after the note's command, the findings are %v", rig.Kinds(findings()))
-	}
+	i.Expect(t, 0, "sources change stripe --variant by-payment")
 	postRefund(t, i, "b", 2)
 	if n := w.Count(t, `SELECT count(*) FROM inbox_message WHERE ordering_key IN ('re_a', 'pi_1')`); n != 2 {
 		t.Errorf("%d of the two refunds have the key of their variant", n)

@@ -41,7 +41,7 @@ func TestUpgradeSchema73(t *testing.T) {
 		"queue_lease", "queue_gap", "unrouted", "partition_expiry", "job_skipped")
 	app, received := released.NewApp(t)
 	w, i, ada := released.ServeSetup(t, "../testdata/upgrade/setup73", url, app)
-	ada.Expect(t, 1, "inboxd doctor --production", "--accept no_ordering:latest", "!--accept no_as_provider:latest")
+	ada.Expect(t, 1, "inboxd doctor --production", "--accept old_defaults:handler:latest")
 
 	released.RepeatOrderState(t, i, schema73Shops, 2, "north", 57)
 	released.PostOrderState(t, i, schema73Shops, 6, "north", 57)

@@ -25,7 +25,6 @@ const kinds: Record<string, [title: string, noun?: string]> = {
   order_broken: ['Events came out of order', 'message'],
   handler_type_doubtful: ['A type looks mistyped'],
   types_rejected: ['The app rejects some types'],
-  answer_unchecked: ['The app’s answers aren’t checked'],
   sent_twice: ['Messages arrive twice'],
   handler_without_source: ['Its sources were deleted'],
 
@@ -125,7 +124,6 @@ const waiting = [
   'expression_failed',
   'handler_paused',
   'sent_twice',
-  'answer_unchecked',
   'different_bodies',
   'requests_while_disabled',
   'requests_not_kept',
@@ -144,7 +142,7 @@ const outsideHealth = [
   'outbox_exposed',
   'ordering_key_missing',
   'handler_type_doubtful',
-  'answer_unchecked'
+  'old_defaults'
 ]
 
 export const isOutsideHealth = (f: Finding): boolean =>

@@ -15,42 +15,59 @@ type Safeguards struct {
 	Pool pg.Pool
 	// Installation returns what the running instances have.
 	Installation func(context.Context) (Installation, error)
+	// Sources returns this instance's sources without reading the database. The caller must not change the list.
+	Sources func() []*inbox.Source
 }
 
 const listAccepted = `SELECT kind, source_id, handler_id FROM accepted_finding`
 
-// MarkAccepted turns the accepted findings into notes.
-func (s *Safeguards) MarkAccepted(ctx context.Context, found []Missing) error {
-	type key struct {
-		kind string
-		of   Subject
-	}
-	var row key
-	accepted := map[key]bool{}
-	rows, err := s.Pool.Query(ctx, listAccepted)
-	if err == nil {
-		_, err = pgx.ForEachRow(rows, []any{&row.kind, &row.of.Source, &row.of.Handler}, func() error {
-			accepted[row] = true
-			return nil
-		})
-	}
+// acceptance is a row of that table.
+type acceptance struct {
+	key string
+	of  Subject
+}
+
+// Acceptances are the decisions of operators to do without a safeguard.
+type Acceptances map[acceptance]bool
+
+func (a Acceptances) has(key string, of Subject) bool { return a[acceptance{key, of}] }
+
+// Acceptances reads them all.
+func (s *Safeguards) Acceptances(ctx context.Context) (Acceptances, error) {
+	var row acceptance
+	accepted := Acceptances{}
+	rows, _ := s.Pool.Query(ctx, listAccepted)
+	_, err := pgx.ForEachRow(rows, []any{&row.key, &row.of.Source, &row.of.Handler}, func() error {
+		accepted[row] = true
+		return nil
+	})
 	if err != nil {
-		return fmt.Errorf("list the accepted findings: %w", pg.MapError(err))
+		return nil, fmt.Errorf("list the accepted findings: %w", pg.MapError(err))
 	}
+	return accepted, nil
+}
+
+// Mark turns the accepted findings into notes.
+func (a Acceptances) Mark(found []Missing) {
 	for i := range found {
-		if m := &found[i]; accepted[key{m.Kind, m.Subject}] {
-			m.Severity = inbox.SeverityNote
-			m.Problem += " This was accepted."
+		if m := &found[i]; a.has(m.Kind, m.Subject) {
+			m.markAccepted()
 		}
 	}
-	return nil
+}
+
+func (m *Missing) markAccepted() {
+	m.Accepted = true
+	m.Severity = inbox.SeverityNote
+	m.Problem += " This was accepted."
 }
 
 const (
 	insertAccepted = `
-INSERT INTO accepted_finding (kind, source_id, handler_id) VALUES (@kind, @source, @handler) ON CONFLICT DO NOTHING`
+INSERT INTO accepted_finding (kind, source_id, handler_id)
+SELECT unnest(@keys::text[]), @source::bigint, @handler::bigint ON CONFLICT DO NOTHING`
 	deleteAccepted = `
-DELETE FROM accepted_finding WHERE (kind, source_id, handler_id) = (@kind, @source, @handler)`
+DELETE FROM accepted_finding WHERE kind = ANY (@keys) AND source_id = @source AND handler_id = @handler`
 )
 
 // SetAccepted accepts a finding, or reopens it.
@@ -62,7 +79,7 @@ func (s *Safeguards) SetAccepted(ctx context.Context, by inbox.Actor, m *Missing
 		statement, action = deleteAccepted, "finding.reopen"
 	}
 	err := pgx.BeginFunc(ctx, s.Pool, func(tx pgx.Tx) error {
-		tag, err := tx.Exec(ctx, statement, pgx.StrictNamedArgs{"kind": m.Kind, "source": of.Source, "handler": of.Handler})
+		tag, err := tx.Exec(ctx, statement, pgx.StrictNamedArgs{"keys": m.keys, "source": of.Source, "handler": of.Handler})
 		if err != nil || tag.RowsAffected() == 0 {
 			return err
 		}

@@ -12,7 +12,10 @@ import (
 // Missing is a safeguard that the installation, a source or a handler lacks.
 type Missing struct {
 	inbox.Finding
-	Subject Subject
+	Subject  Subject
+	Accepted bool
+
+	keys []string // what its acceptance is stored under
 }
 
 // Subject says by ids what lacks a safeguard, so that an acceptance doesn't pass to a new object with the same name.
@@ -21,14 +24,19 @@ type Subject struct{ Source, Handler int64 }
 
 // ID is the name by which an operator accepts the finding.
 func (m *Missing) ID() string {
-	if name := cmp.Or(m.Source, m.Handler); name != "" {
-		return m.Kind + ":" + name
+	switch {
+	case m.Kind == OldDefaults && m.Source != "": // a source and a handler may have one name
+		return m.Kind + ":" + inbox.KindSource + ":" + m.Source
+	case m.Kind == OldDefaults:
+		return m.Kind + ":" + inbox.KindHandler + ":" + m.Handler
+	case m.Source != "" || m.Handler != "":
+		return m.Kind + ":" + cmp.Or(m.Source, m.Handler)
 	}
 	return m.Kind
 }
 
 func missing(kind, problem, cost string, commands ...string) Missing {
-	return Missing{Finding: inbox.Finding{
+	return Missing{keys: []string{kind}, Finding: inbox.Finding{
 		Severity: inbox.SeverityWarning, Kind: kind, Problem: problem, Effect: cost, Commands: commands,
 	}}
 }

@@ -1,0 +1,141 @@
+//go:build system
+
+package commands_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// connectAdds lists all that connect does differently, by the setting, with the sheets for which it does so.
+var connectAdds = map[string]string{
+	"handler as_provider":  "all",
+	"handler check_answer": "all",
+	"source access":        "",
+}
+
+// TestEachWayHasTheSameDefaults creates a source and a handler for every sheet by the API, the commands, a file and
+// connect, and compares their exports.
+func TestEachWayHasTheSameDefaults(t *testing.T) {
+	t.Parallel()
+	catalog, err := providers.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := rig.NewWorld(t).Start(t)
+	app := rig.NewDownstream(t, nil).URL
+	sheets := slices.DeleteFunc(catalog.Names(), func(name string) bool { return name == inbox.ProviderQueue })
+
+	var fileSources, fileHandlers []any
+	for _, sheet := range sheets {
+		given := neededBy(t, catalog, sheet)
+		var flags []string
+		for name, value := range given {
+			flags = append(flags, fmt.Sprintf("--%s=%s", name, value))
+		}
+		source := func(way string) map[string]any {
+			entry := map[string]any{"name": sheet + way, "provider": sheet, "mock": true}
+			maps.Copy(entry, given)
+			return entry
+		}
+		handler := func(way string) map[string]any {
+			return map[string]any{"name": sheet + way, "url": app + "/" + sheet + way, "sources": []string{sheet + way}}
+		}
+
+		i.Call(t, http.MethodPost, "/sources", source("-api"), nil)
+		i.Call(t, http.MethodPost, "/handlers", handler("-api"), nil)
+
+		name := sheet + "-command"
+		i.Say(t, 0, append([]string{"sources", "create", name, "--provider", sheet, "--mock"}, flags...)...)
+		i.Say(t, 0, "handlers", "create", name, "--source", name, "--to", app+"/"+name)
+
+		name = sheet + "-connect"
+		i.Say(t, 0, append([]string{"connect", sheet, "--name", name, "--mock", "--to", app + "/" + name}, flags...)...)
+
+		fileSources = append(fileSources, source("-file"))
+		fileHandlers = append(fileHandlers, handler("-file"))
+	}
+	file, _ := json.Marshal(map[string]any{"sources": fileSources, "handlers": fileHandlers})
+	i.Say(t, 0, "apply", rig.YAMLFile(t, "inboxd.yaml", string(file)))
+
+	stored := storedSettings(t, i)
+	adds := map[string][]string{}
+	for _, sheet := range sheets {
+		want := stored[sheet+"-api"]
+		for _, way := range []string{"-command", "-file"} {
+			for _, setting := range differing(stored[sheet+way], want) {
+				t.Errorf("%s: %s is %v, and by the API %v", sheet+way, setting, stored[sheet+way][setting], want[setting])
+			}
+		}
+		for _, setting := range differing(stored[sheet+"-connect"], want) {
+			adds[setting] = append(adds[setting], sheet)
+		}
+	}
+	got := map[string]string{}
+	for setting, names := range adds {
+		got[setting] = strings.Join(names, " ")
+		if len(names) == len(sheets) {
+			got[setting] = "all"
+		}
+	}
+	if !maps.Equal(got, connectAdds) {
+		t.Errorf("connect differs in %q, want %q", got, connectAdds)
+	}
+}
+
+// neededBy returns the fields without which a source of the sheet can't be created.
+func neededBy(t *testing.T, catalog *providers.Catalog, sheet string) map[string]any {
+	t.Helper()
+	if sheet == "hmac" {
+		return map[string]any{"settings": json.RawMessage(`{"signature": {"in": "header:X-Signature"}}`)}
+	}
+	if p, _ := catalog.Provider(sheet); p.Default == "" && p.Variants[0].Name != "" {
+		return map[string]any{"variant": cmp.Or(p.Variants[0].ReplacedBy, p.Variants[0].Name)}
+	}
+	return nil
+}
+
+// storedSettings returns, by name, the exported settings of the source and the handler, except their own names.
+func storedSettings(t *testing.T, i *rig.Instance) map[string]map[string]any {
+	t.Helper()
+	var export struct{ Sources, Handlers []map[string]any }
+	i.Call(t, http.MethodGet, "/export", nil, &export)
+	stored := map[string]map[string]any{}
+	for kind, entries := range map[string][]map[string]any{"source": export.Sources, "handler": export.Handlers} {
+		for _, entry := range entries {
+			name := fmt.Sprint(entry["name"])
+			if stored[name] == nil {
+				stored[name] = map[string]any{}
+			}
+			for setting, value := range entry {
+				if !slices.Contains([]string{"name", "url", "sources"}, setting) {
+					stored[name][kind+" "+setting] = value
+				}
+			}
+		}
+	}
+	return stored
+}
+
+// differing returns the settings that only one of the two has, or that have different values.
+func differing(a, b map[string]any) (settings []string) {
+	all := maps.Clone(a)
+	maps.Copy(all, b)
+	for setting := range all {
+		if !reflect.DeepEqual(a[setting], b[setting]) {
+			settings = append(settings, setting)
+		}
+	}
+	return settings
+}

@@ -1,0 +1,126 @@
+package connect
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/providers"
+)
+
+// OldHandler returns the finding about a handler from before 0.5.0, if it lacks some of today's defaults.
+func OldHandler(catalog *providers.Catalog, h *inbox.Handler, all []*inbox.Source, accepted Acceptances) []Missing {
+	if h.SafeDefaults {
+		return nil
+	}
+	sources := slices.DeleteFunc(slices.Clone(all), func(s *inbox.Source) bool { return !h.SubscribesTo(s.Name) })
+	differences := slices.Concat(orderDifferences(catalog, h, sources), otherDifferences(catalog, h, sources))
+	if len(differences) == 0 {
+		return nil
+	}
+	old := oldObject{inbox.KindHandler, h.Name, Subject{Handler: h.ID}}
+	return []Missing{old.finding(differences, accepted)}
+}
+
+// asNew returns a copy of a handler with the defaults that it would get today, except the named ones.
+func asNew(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source, named defaults.Named) *inbox.Handler {
+	fresh := *h
+	defaults.Handler(catalog, &fresh, sources, named)
+	return &fresh
+}
+
+// orderDifferences never loosens the order of a handler that has one, because an operator has chosen that.
+func orderDifferences(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) (found []difference) {
+	want := asNew(catalog, h, sources, nil)
+	passAfter := "--pass-after " + want.PassAfter.String()
+	if h.Ordering == inbox.OrderingKey {
+		hasParents := slices.ContainsFunc(sources, func(s *inbox.Source) bool { return catalog.OwnKey(s) != nil })
+		if hasParents && h.PassRejected && want.PassRejected && h.PassAfter > want.PassAfter {
+			found = append(found, difference{
+				setting: "pass_after", flags: []string{passAfter},
+				cost:     fmt.Sprintf("An event that the app rejects holds up related ones for %s.", h.PassAfter),
+				onlyWhen: []string{"the app rarely fails at random, because more events can then pass a failed one"},
+			})
+		}
+		return found
+	}
+
+	var passing []string
+	if want.PassRejected {
+		passing = []string{"--pass-rejected"}
+	}
+	if want.PassRejected && want.PassAfter < h.PassAfter {
+		passing = append(passing, passAfter)
+	}
+	if want.Ordering == inbox.OrderingKey {
+		d := difference{
+			setting: "ordering",
+			flags:   append([]string{"--ordering key", "--when-parked " + string(want.WhenParked)}, passing...),
+			cost: "After an outage, retries arrive in any order, so an old event can overwrite a newer state. With " +
+				"ordering, the app gets related events one at a time.",
+			serious: webhooksNeedOrder(catalog, h, sources),
+		}
+		if !want.PassRejected {
+			d.onlyWhen = []string{"an event that keeps failing may block the later ones of its key"}
+		}
+		found = append(found, d)
+	}
+	if want.PassRejected && !h.PassRejected {
+		found = append(found, difference{
+			setting: "pass_rejected", flags: passing, cost: "A quiet app's events wait for their backoff after an outage.",
+		})
+	}
+	return found
+}
+
+// webhooksNeedOrder reports whether the enabled sources of webhooks alone would give the handler an order.
+func webhooksNeedOrder(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) bool {
+	webhooks := slices.DeleteFunc(slices.Clone(sources), func(s *inbox.Source) bool {
+		return !s.Enabled || !s.TakesRequests()
+	})
+	return asNew(catalog, h, webhooks, nil).Ordering == inbox.OrderingKey
+}
+
+func otherDifferences(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) (found []difference) {
+	isOrdered := h.Ordering == inbox.OrderingKey
+	want := asNew(catalog, h, sources, defaults.Named{"pass_rejected": isOrdered}) // strict order gets no breaker
+	if want.Breaker.Failures > 0 && h.Breaker.Failures == 0 {
+		found = append(found, difference{
+			setting: "breaker_failures", flags: []string{fmt.Sprint("--breaker-failures ", want.Breaker.Failures)},
+			cost: "An outage uses up retries.",
+		})
+	}
+	if want.KeepAnswers && !h.KeepAnswers {
+		found = append(found, difference{
+			setting: "keep_answers", flags: []string{"--keep-answers"},
+			cost: "If the app answers 200 with an error, nothing shows which events to replay.",
+		})
+	}
+
+	var answerRule string
+	var splits bool
+	for _, s := range sources {
+		scheme, _ := catalog.ResignScheme(s) // a source without a usable sheet has neither
+		splits = splits || scheme.Splits
+		if scheme.Answer != nil {
+			answerRule = scheme.Answer.String()
+		}
+	}
+	if want.CheckAnswer && !h.CheckAnswer && answerRule != "" {
+		found = append(found, difference{
+			setting: "check_answer", flags: []string{"--check-answer"},
+			cost:     "Every 200 counts as a success, although the provider reads the body. " + answerRule,
+			onlyWhen: []string{"the app follows that rule, because it would otherwise get each event many times"},
+		})
+	}
+	getsItems := splits && !h.AsProvider && h.Transform == "" && h.BodyForm != inbox.BodyFormProvider
+	if getsItems && want.BodyForm == inbox.BodyFormProvider {
+		found = append(found, difference{
+			setting: "body_form", flags: []string{"--body-form " + string(want.BodyForm)},
+			cost:     "It gets bare items of the provider's batches, which code for the provider's form ignores.",
+			onlyWhen: []string{"the app expects the provider's form, because it could otherwise miss every event"},
+		})
+	}
+	return found
+}
