@@ -40,7 +40,7 @@ func (cmd *e2eCommand) Validate() error {
 	for _, c := range connectRuns {
 		known = append(known, c.flag)
 	}
-	known = append(known, "ordered", "three", "pull", "lookup", "latency")
+	known = append(known, "defaults", "ordered", "three", "pull", "lookup", "latency")
 	for run := range strings.SplitSeq(cmd.Runs, ",") {
 		if run != "all" && run != "none" && !slices.Contains(known, run) {
 			return fmt.Errorf("--runs has %q; use all, none, or some of %s, separated by commas",
@@ -132,6 +132,13 @@ func (r *e2eRound) measure() {
 	r.figures[1] = r.figures[1].atMost(0.22)
 	r.add(measured("e2e: gateway memory", plain.memory, "MB").atMost(150), measured("e2e: body", plain.body, "bytes"))
 	r.compare("e2e", e2eKind{}, plain)
+	if name := "e2e, the defaults"; cmd.includes("defaults") {
+		kind := e2eKind{setUp: defaultSetUp, slots: defaultConcurrency}
+		own := r.run(r.this, name, kind)
+		r.add(own.figures(name)...)
+		r.add(measured(name+" against bare", own.rate/plain.rate, ""))
+		r.compareBuilds(name, kind, own)
+	}
 	r.measureConnect(plain)
 	if name := "e2e, ordered handler"; cmd.includes("ordered") {
 		ordered := r.run(r.this, name, e2eKind{ordered: true})
@@ -189,7 +196,7 @@ func prepareOtherBuild(ctx context.Context, program, ownURL string) (_ e2eSubjec
 	// This build registers the handlers, with columns that an earlier release may lack.
 	const addColumns = `
 ALTER TABLE handler ADD COLUMN IF NOT EXISTS pull boolean, ADD COLUMN IF NOT EXISTS pass_after interval DEFAULT '45 s',
-                    ADD COLUMN IF NOT EXISTS max_concurrency integer`
+                    ADD COLUMN IF NOT EXISTS max_concurrency integer, ADD COLUMN IF NOT EXISTS check_answer boolean`
 	if _, err := other.conn.Exec(ctx, addColumns); err != nil {
 		return other, nil, errors.Join(fmt.Errorf("prepare the database of %s: %w", program, err), remove())
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// defaultConcurrency is that of a handler from inboxd connect.
+// defaultConcurrency is that of a new handler.
 const defaultConcurrency = 10
 
 // connectRun is a run with the settings of inboxd connect and a spool.
@@ -52,7 +52,7 @@ func (r *e2eRound) measureConnect(bare e2eRun) {
 		return !r.cmd.includes(c.flag)
 	}) {
 		kind := c.kind
-		kind.connected = true
+		kind.setUp = connectSetUp
 		kind.spool = true
 		kind.profile = r.cmd.ConnectProfile
 		own := r.run(r.this, c.name, kind)

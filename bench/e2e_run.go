@@ -26,7 +26,7 @@ type e2eKind struct {
 	profile  string // the file for the gateway's CPU profile; "" for none
 
 	lookupKeys bool // the source has two lookup keys
-	connected  bool // source and handler have the settings of inboxd connect
+	setUp      setUp
 
 	share    int           // the run has this fraction of --messages, such as 40 for a fortieth; 0 means all
 	slots    int           // the handler's concurrency; 0 means --concurrency
@@ -80,11 +80,7 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 		sink, err = startPushSink(ctx, conn, sinkArgs, slots)
 	}
 	if err == nil {
-		err = errors.Join(cmd.arrangeHandlers(ctx, conn, kind), arrangeLookupKeys(ctx, subject, kind))
-	}
-	if err == nil && kind.connected {
-		err = arrangeConnect(ctx, subject, true)
-		defer func() { err = errors.Join(err, arrangeConnect(ctx, subject, false)) }()
+		err = errors.Join(cmd.arrangeHandlers(ctx, conn, kind), arrangeSettings(ctx, subject, kind))
 	}
 	if err != nil {
 		return run, err
@@ -216,12 +212,10 @@ func readStorage(ctx context.Context, conn *pgx.Conn) (s storage, err error) {
 	return s, nil
 }
 
-// arrangeHandlers sets the ordering and max_concurrency of the registered handler, and adds or removes its copies.
+// arrangeHandlers sets the max_concurrency of the registered handler, and adds or removes its copies.
 func (cmd *e2eCommand) arrangeHandlers(ctx context.Context, conn *pgx.Conn, kind e2eKind) error {
 	batch := &pgx.Batch{}
 	batch.Queue(`UPDATE handler SET deleted_at = now() WHERE name LIKE 'bench-copy-%' AND deleted_at IS NULL`)
-	batch.Queue(`UPDATE handler SET ordering = CASE WHEN $1 THEN 'key' ELSE 'none' END WHERE name = 'bench'`,
-		kind.ordered)
 	batch.Queue(`UPDATE handler SET max_concurrency = CASE WHEN $1 THEN $2 ELSE 0 END WHERE name = 'bench'`,
 		kind.rising, cmd.Concurrency)
 	batch.Queue(`

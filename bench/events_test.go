@@ -3,11 +3,10 @@ package bench
 import (
 	"bytes"
 	"encoding/json"
+	"os"
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -43,7 +42,7 @@ func TestEventGenerator(t *testing.T) {
 	}
 }
 
-// TestOneKey: the updates of one object share a key in the default variant, and in the one that connect chooses.
+// TestOneKey: the updates of one object share a key in the bare variant, and in the default one.
 func TestOneKey(t *testing.T) {
 	t.Parallel()
 	must := func(err error) {
@@ -54,9 +53,7 @@ func TestOneKey(t *testing.T) {
 	}
 	catalog, err := providers.Embedded()
 	must(err)
-	plan, err := connect.Choose(catalog, inbox.Source{Name: "bench", Provider: "stripe"})
-	must(err)
-	for _, variant := range []string{"", plan.Variant.Name} {
+	for _, variant := range []string{"v1", catalog.DefaultVariant("stripe")} {
 		source, err := catalog.Mock("stripe", variant)
 		must(err)
 		verifier, err := catalog.Configure(source)
@@ -73,6 +70,25 @@ func TestOneKey(t *testing.T) {
 		}
 		if first, second := nextKey(), nextKey(); first == "" || first != second {
 			t.Errorf("the variant %q gives the keys %q and %q, want one", variant, first, second)
+		}
+	}
+}
+
+func TestBareSheetHasNoLookupKeys(t *testing.T) {
+	t.Parallel()
+	folder, err := writeBareSheet()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(folder)
+	catalog, err := providers.Load(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stripe, _ := catalog.Provider("stripe")
+	for _, v := range stripe.Variants {
+		if len(v.LookupKeys) > 0 {
+			t.Errorf("the variant %s has the lookup keys %q", v.Name, v.LookupKeys)
 		}
 	}
 }

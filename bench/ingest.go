@@ -208,7 +208,13 @@ func (cmd *gatewayCommand) Run(ctx context.Context, p *Program) error {
 	if cmd.Null {
 		cfg.Store = &nullStore{}
 	}
+	sheets, err := writeBareSheet()
+	if err != nil {
+		return err
+	}
+	settings.ProvidersDir = sheets
 	g, err := gateway.New(ctx, cfg)
+	_ = os.RemoveAll(sheets) // it has been read, and this process may be killed
 	if err != nil {
 		return err
 	}

@@ -11,24 +11,6 @@ import (
 // e2eLookupKeys have a value in every generated event. The customer is random, which is the worst case for the index.
 var e2eLookupKeys = []string{"{json:data.object.customer}", "{json:data.object.id}"}
 
-// arrangeLookupKeys gives the source its lookup keys for a run that has them, and removes them for any other.
-func arrangeLookupKeys(ctx context.Context, subject e2eSubject, kind e2eKind) error {
-	if subject.program != "" { // another build may not have the setting
-		return nil
-	}
-	keys := []string{}
-	if kind.lookupKeys {
-		keys = e2eLookupKeys
-	}
-	batch := &pgx.Batch{}
-	batch.Queue(`UPDATE source SET lookup_keys = $1 WHERE name = 'bench'`, keys)
-	batch.Queue(`TRUNCATE lookup_value, lookup_indexing`) // no message is stored yet
-	if err := subject.conn.SendBatch(ctx, batch).Close(); err != nil {
-		return fmt.Errorf("set the lookup keys: %w", err)
-	}
-	return nil
-}
-
 // fillLookupValues gives each generated message two values. An order has three messages. A customer has a thousandth
 // of all messages, spread over the whole time.
 const fillLookupValues = `

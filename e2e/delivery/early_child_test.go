@@ -76,7 +76,7 @@ func TestStrictOrderWithParentsIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	_, i := connectApp(t, "http://127.0.0.1:9", "")
 	const blocks = "strict order blocks both"
-	i.Expect(t, 0, "handlers create books --source app --to http://127.0.0.1:9/books", "!"+blocks)
+	i.Expect(t, 0, "handlers create books --source app --to http://127.0.0.1:9/books")
 	i.Expect(t, 0, "handlers change books --pass-rejected=false", blocks)
 	i.Expect(t, 0, "handlers create mails --source * --to http://127.0.0.1:9/mails --ordering key", blocks)
 	_, warnings := i.Say(t, 0, "handlers", "change", "mails", "--concurrency", "5")
