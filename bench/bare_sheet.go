@@ -23,7 +23,8 @@ func writeBareSheet() (folder string, _ error) {
 	if folder, err = os.MkdirTemp("", "inboxd-bench-sheets-"); err != nil {
 		return "", fmt.Errorf("create a folder for the sheet: %w", err)
 	}
-	if err := os.WriteFile(filepath.Join(folder, "stripe.yaml"), sheetLookupKeys.ReplaceAll(text, nil), 0o600); err != nil {
+	bare := sheetLookupKeys.ReplaceAll(text, nil)
+	if err := os.WriteFile(filepath.Join(folder, "stripe.yaml"), bare, 0o600); err != nil {
 		return "", errors.Join(fmt.Errorf("write the sheet: %w", err), os.RemoveAll(folder))
 	}
 	return folder, nil

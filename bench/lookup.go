@@ -1,11 +1,8 @@
 package bench
 
 import (
-	"context"
 	"fmt"
 	"strings"
-
-	"github.com/jackc/pgx/v5"
 )
 
 // e2eLookupKeys have a value in every generated event. The customer is random, which is the worst case for the index.

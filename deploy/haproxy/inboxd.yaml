@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../inboxd.schema.json
 #
 # All installations of a split source apply this file. See docs/guides/split-a-source.md.
-# It has the settings that `inboxd connect shopify` chooses. Don't add:
+# It names the variant and the tenant key, so that all installations give an event the same id and key. Don't add:
 #   - a queue or an outbox as a source, because all installations would read it
 #   - an api_key, because each installation's gap check would miss the others' events
 #   - "paused: false", because a restart would then end the pause during a move
