@@ -134,7 +134,6 @@ func newGatewayWithSheets(t *testing.T, folder string) *gateway {
 		Safeguards: &connect.Safeguards{
 			Pool:         db.Pool(),
 			Installation: func(context.Context) (connect.Installation, error) { return connect.Installation{}, nil },
-			Sources:      func() []*inbox.Source { return nil },
 		},
 		Examine: func(ctx context.Context, within *inbox.Reach) []inbox.Finding {
 			return doctor.Examine(ctx, db, nil, within)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/connect"
@@ -125,29 +124,20 @@ func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missi
 	return missing, nil
 }
 
-// openSourcesTimeout is short, because GET /findings must still answer while the database hangs.
-const openSourcesTimeout = 2 * time.Second
-
-// openSources returns the findings about stored sources that anybody can feed. It reads the database only if there is
-// such a source, because the console asks for the findings all the time.
+// openSources returns the findings about stored sources that anybody can feed.
 func (s *server) openSources(ctx context.Context) (missing []connect.Missing, _ error) {
 	if s.cfg.Safeguards == nil || s.cfg.Catalog == nil {
 		return nil, nil
 	}
-	open := slices.DeleteFunc(slices.Clone(s.cfg.Safeguards.Sources()), func(source *inbox.Source) bool {
-		return !within(ctx).Source(source.ID) || !connect.IsOpen(s.cfg.Catalog, source)
-	})
-	if len(open) == 0 {
-		return nil, nil
+	sources, err := s.sourcesInReach(ctx)
+	if err != nil {
+		return nil, err
 	}
-
-	ctx, cancel := context.WithTimeout(ctx, openSourcesTimeout)
-	defer cancel()
 	accepted, err := s.cfg.Safeguards.Acceptances(ctx)
 	if err != nil {
 		return nil, err
 	}
-	for _, source := range open {
+	for _, source := range sources {
 		missing = append(missing, connect.OpenSource(s.cfg.Catalog, source, accepted)...)
 	}
 	return missing, nil

@@ -19,9 +19,3 @@ handlers:
     url: http://127.0.0.1:9000/webhooks
     sources: [shopify]
     as_provider: true
-    keep_answers: true
-    ordering: key
-    when_parked: skip
-    pass_rejected: true
-    pass_after: 5s
-    breaker_failures: 10

@@ -114,7 +114,7 @@ func productionMachine(t *testing.T, r *reader) {
 // restartUnderLoad restarts the instance while eight providers send through the page's proxy. None repeats a request,
 // and all must get 200.
 func restartUnderLoad(t *testing.T, r *reader) {
-	r.run(t, "inboxd sources create load --provider none")
+	r.run(t, "inboxd sources create load --provider none --no-path-token")
 	url := r.actual("https://hooks.example.com/in/load")
 	trusted := x509.NewCertPool()
 	trusted.AppendCertsFromPEM(rig.ReadFile(t, filepath.Join(r.home, "hooks.crt")))

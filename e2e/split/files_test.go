@@ -55,15 +55,19 @@ func TestRouting(t *testing.T) {
 	}
 }
 
-// TestSettingsOfConnect: apart from its secrets, the shared file has exactly what `inboxd connect` creates.
+// TestSettingsOfConnect: apart from its secrets, the shared file creates exactly what `inboxd connect` does.
 func TestSettingsOfConnect(t *testing.T) {
 	t.Parallel()
 	i := rig.NewWorld(t).Start(t)
 	app := "http://" + rig.FreeAddresses(t, 1)[0]
 	i.Say(t, 0, "connect", "shopify", "--to", app+"/webhooks", "--secret-file", rig.TempFile(t, secret))
 	_, want, _ := strings.Cut(i.Command(t, 0, "export"), "\nsources:")
-	_, got, found := strings.Cut(shipped(t, "inboxd.yaml",
-		"http://127.0.0.1:9000", app, "env:SHOPIFY_SECRET", "***", "env:SHOPIFY_PATH_TOKEN", "***"), "\nsources:")
+
+	i = rig.NewWorld(t).Start(t)
+	file := shipped(t, "inboxd.yaml",
+		"http://127.0.0.1:9000", app, "env:SHOPIFY_SECRET", secret, "env:SHOPIFY_PATH_TOKEN", strings.Repeat("t", 26))
+	i.Say(t, 0, "apply", rig.YAMLFile(t, "inboxd.yaml", file))
+	_, got, found := strings.Cut(i.Command(t, 0, "export"), "\nsources:")
 	if !found || got != want {
 		t.Errorf("inboxd.yaml has%s\nand connect creates%s", got, want)
 	}

@@ -15,8 +15,6 @@ type Safeguards struct {
 	Pool pg.Pool
 	// Installation returns what the running instances have.
 	Installation func(context.Context) (Installation, error)
-	// Sources returns this instance's sources without reading the database. The caller must not change the list.
-	Sources func() []*inbox.Source
 }
 
 const listAccepted = `SELECT kind, source_id, handler_id FROM accepted_finding`

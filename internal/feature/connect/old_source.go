@@ -27,16 +27,16 @@ func isOld(source *inbox.Source) bool {
 	return !source.SafeDefaults && source.Enabled && source.TakesRequests()
 }
 
-// IsOpen reports whether a source is from before 0.5.0, and anybody can send it events.
-func IsOpen(catalog *providers.Catalog, source *inbox.Source) bool {
+// isOpen reports whether a source is from before 0.5.0, and anybody can send it events.
+func isOpen(catalog *providers.Catalog, source *inbox.Source) bool {
 	return isOld(source) && defaults.NeedsPathToken(catalog, source)
 }
 
-// OpenSource returns the finding about a source for which IsOpen is true, unless that was accepted. It leaves out the
+// OpenSource returns the finding about a source for which isOpen is true, unless that was accepted. It leaves out the
 // other differences, so that its command and its acceptance are only about the URL.
 func OpenSource(catalog *providers.Catalog, source *inbox.Source, accepted Acceptances) []Missing {
 	old := oldObject{inbox.KindSource, source.Name, Subject{Source: source.ID}}
-	if !IsOpen(catalog, source) || accepted.has(openURL.key(), old.subject) {
+	if !isOpen(catalog, source) || accepted.has(openURL.key(), old.subject) {
 		return nil
 	}
 
@@ -112,7 +112,7 @@ func (s *storedSource) differences() (found []difference) {
 	if !ok {
 		return nil // the ordinary findings report that
 	}
-	if IsOpen(s.catalog, s.Source) {
+	if isOpen(s.catalog, s.Source) {
 		found = append(found, openURL)
 	}
 	return slices.Concat(found, s.variant(p), s.ofSheet(), s.secretForOrder())
