@@ -60,8 +60,8 @@ func TestEachWayHasTheSameDefaults(t *testing.T) {
 		i.Say(t, 0, append([]string{"sources", "create", name, "--provider", sheet, "--mock"}, flags...)...)
 		i.Say(t, 0, "handlers", "create", name, "--source", name, "--to", app+"/"+name)
 
-		name = sheet + "-connect"
-		i.Say(t, 0, append([]string{"connect", sheet, "--name", name, "--mock", "--to", app + "/" + name}, flags...)...)
+		connection := map[string]any{"source": source("-connect"), "url": app + "/" + sheet + "-connect"}
+		i.Call(t, http.MethodPost, "/connect", connection, nil)
 
 		fileSources = append(fileSources, source("-file"))
 		fileHandlers = append(fileHandlers, handler("-file"))
