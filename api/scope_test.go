@@ -216,6 +216,10 @@ func TestListsRespectScope(t *testing.T) {
 		name := strings.Replace(source, "*", "foreign-all", 1)
 		g.must(t, 201, "POST", "/api/v1/listeners", `{"name": "`+name+`", "sources": ["`+source+`"]}`)
 	}
+	if _, err := g.pool.Exec(t.Context(), `UPDATE source SET safe_defaults = false, tenant_key = '';
+		UPDATE handler SET safe_defaults = false, keep_answers = false`); err != nil { // so each has a finding
+		t.Fatal(err)
+	}
 	g.addIncidents(t)
 	lists["ListIncidents"] = []string{"", "state=open", "state=closed", "source=shop", "handler=books"}
 	lists["ExportMessages"] = []string{"", "status=DONE", "text=id", "delivered_from=2020-01-01T00:00:00Z"}

@@ -98,7 +98,8 @@ func TestEachWayHasTheSameDefaults(t *testing.T) {
 func neededBy(t *testing.T, catalog *providers.Catalog, sheet string) map[string]any {
 	t.Helper()
 	if sheet == "hmac" {
-		return map[string]any{"settings": json.RawMessage(`{"signature": {"in": "header:X-Signature"}}`)}
+		const settings = `{"signature": {"in": "header:X-Signature"}, "message_id": "{json:id}"}`
+		return map[string]any{"settings": json.RawMessage(settings)}
 	}
 	if p, _ := catalog.Provider(sheet); p.Default == "" && p.Variants[0].Name != "" {
 		return map[string]any{"variant": cmp.Or(p.Variants[0].ReplacedBy, p.Variants[0].Name)}
