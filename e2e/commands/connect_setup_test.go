@@ -19,24 +19,26 @@ import (
 	"github.com/inboxd/inboxd/providers/keys"
 )
 
-func TestConnectSaysWhatOrderNeeds(t *testing.T) {
+func TestNewSourceHasWhatOrderNeeds(t *testing.T) {
 	t.Parallel()
 	i := rig.NewWorld(t).Start(t)
-	connect := "connect wechatpay --to " + rig.NewDownstream(t, nil).URL +
-		" --secret-file " + rig.TempFile(t, keys.Mock(keys.RS256))
+	publicKey := rig.TempFile(t, keys.Mock(keys.RS256))
+	connect := "connect wechatpay --to " + rig.NewDownstream(t, nil).URL + " --secret-file " + publicKey
 	const key, warning = "0123456789abcdefghijklmnopqrstuv", "aren't ordered until you enter apiv3_key=KEY"
 	named := " --secret-file " + rig.TempFile(t, "apiv3_key="+key)
 
 	i.Expect(t, rig.ExitUsage, connect+" --secret-file "+rig.TempFile(t, key), "enter it as apiv3_key=KEY")
-	i.Expect(t, 0, connect, "order only if", warning, "inboxd sources secrets add wechatpay --secret-file -")
-	i.Expect(t, 0, "sources get wechatpay", warning)
-	i.Expect(t, 1, "doctor --production", "note: The source wechatpay lacks the secret apiv3_key")
+	i.Expect(t, rig.ExitUsage, connect, "lack apiv3_key")
+	i.Expect(t, rig.ExitUsage, "sources create pay --provider wechatpay --secret-file "+publicKey, "lack apiv3_key")
+
+	// A source that lacks the key can still be changed.
+	i.Expect(t, 0, connect+` --settings {"ordering_key":"{json:summary}"}`, "keep their order of arrival")
+	i.Expect(t, 0, "sources change wechatpay --settings {}", warning)
 	i.Expect(t, 0, "sources secrets add wechatpay"+named)
 	if out := i.Command(t, 0, "sources", "get", "wechatpay"); strings.Contains(out, warning) {
 		t.Errorf("with the key, the source still has the warning:\n%s", out)
 	}
 	i.Expect(t, 0, connect+named+" --name keyed", "keep their order of arrival")
-	i.Expect(t, 0, connect+` --name own --settings {"ordering_key":"{json:summary}"}`, "keep their order of arrival")
 }
 
 func TestConnectSaysWhoGivesTheURL(t *testing.T) {
