@@ -49,7 +49,7 @@ func (s *server) chooseRepair(ctx context.Context, job *inbox.Job) (chosen repai
 			request.Types = append(request.Types, glob)
 		}
 	}
-	advice, err := orderbreak.ToResend(ctx, s.pool(), orderbreak.OwnKeysOf(s.cfg.Catalog, sources), request)
+	advice, err := orderbreak.ToResend(ctx, s.pool(), orderbreak.SheetsOf(s.cfg.Catalog, sources), request)
 	if err != nil {
 		return chosen, err
 	}

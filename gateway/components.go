@@ -198,6 +198,7 @@ func (g *Gateway) openProcessor(context.Context) error {
 		Store: watchedDB{g.db, g.reporter}, Late: g.db, Breakers: g.db, Haste: g.db, Paces: g.db,
 		Results: g.db, Due: g.db, Snapshots: g.snapshots, Carrier: g.forwarder, Serves: serves, Owner: g.owner,
 		Logger: g.cfg.Log, Pulls: g.db, Signer: g.forwarder, Tracer: g.tracer, Builder: g.forwarder, Sent: g.db,
+		Repairs: orderbreak.NewChecker(g.db.Pool(), g.catalog, g.snapshots.Current),
 		Metrics: processor.NewMetrics(registry, "inboxd", "handler"), Drain: g.cfg.Settings.Drain,
 	})
 	registry.MustRegister(p.PollMetrics())
@@ -277,10 +278,14 @@ func (g *Gateway) openLeader(context.Context) error {
 	refused := &quarantine.Reviewer{
 		Pool: g.adminDB.Pool(), Snapshot: g.snapshots.Current, Clock: g.snapshots.Now, Verify: g.recheck().Run,
 	}
+	repairer := orderbreak.NewRepairer(orderbreak.Config{
+		Pool: g.adminDB.Pool(), Catalog: g.catalog, Snapshot: g.snapshots.Current, Tell: g.db.Tell,
+		Ready: g.wakeProcessors, Registerer: g.registry, Calm: orderbreak.DefaultCalm,
+	})
 	g.components = append(g.components, upkeep.Run, func(ctx context.Context) error {
-		periodic.Lead(ctx, log, lead.Leading, nil, g.laneKeeper.Task(), refused.Task(), asprovider.Task(db.Pool()),
-			orderbreak.Task(g.adminDB.Pool(), g.catalog, g.snapshots.Current),
+		tasks := append(repairer.Tasks(), g.laneKeeper.Task(), refused.Task(), asprovider.Task(db.Pool()),
 			(&delivery.Reviewer{Pool: g.leaderDB.Pool()}).Task(g.snapshots.Current, g.wakeProcessors))
+		periodic.Lead(ctx, log, lead.Leading, nil, tasks...)
 		return nil
 	})
 	return nil

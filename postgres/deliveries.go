@@ -113,7 +113,9 @@ func (db *DB) Reclaim(
 	)
 	for id, status := range moved {
 		reclaimed = append(reclaimed, inbox.Recorded{Status: status})
-		results = append(results, inbox.Results{HandlerID: id.Handler, Recent: inbox.AttemptFailed, Unanswered: true})
+		if status != inbox.Discarded { // a repair
+			results = append(results, inbox.Results{HandlerID: id.Handler, Recent: inbox.AttemptFailed, Unanswered: true})
+		}
 	}
 	// Health must learn that these attempts have failed, but the reclaim doesn't depend on that.
 	_ = stats.NoteActivity(ctx, db.pool, results)

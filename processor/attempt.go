@@ -104,7 +104,7 @@ func (p *Processor) serve(workCtx context.Context, state *handlerState, t queued
 	for ok := true; ok; {
 		result := p.attempt(workCtx, t.batch, t.claim, t.message)
 		p.finish(t.batch, result)
-		if result.Verdict == inbox.VerdictRetry || result.Verdict == inbox.VerdictPermanent {
+		if isFailure(&result) && !result.Repair {
 			p.pauseSlot(state, &result)
 		}
 
@@ -183,8 +183,14 @@ func (p *Processor) forward(
 }
 
 // admit reports whether a claimed delivery may go to its handler now, and marks the claim if it is late. Otherwise it
-// returns the result that releases or parks the delivery.
+// returns the result that releases, parks or withdraws the delivery.
 func (p *Processor) admit(workCtx context.Context, b *batch, c *inbox.Claim, m *inbox.Message) (inbox.Result, bool) {
+	if c.Repair {
+		if result, ok := p.admitRepair(workCtx, *c, m); !ok {
+			return result, false
+		}
+	}
+
 	handler := b.snapshot.Handler(c.Handler)
 	if m == nil {
 		return inbox.Result{
@@ -233,6 +239,10 @@ func (b *batch) sourceName(c inbox.Claim) string {
 
 // countAttempt adds a finished attempt to the metrics.
 func (p *Processor) countAttempt(b *batch, handler *inbox.Handler, r *inbox.Result) {
+	if r.Repair {
+		return
+	}
+
 	class := string(r.Class)
 	if r.Verdict == inbox.VerdictDone {
 		class = "ok"

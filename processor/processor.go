@@ -65,6 +65,7 @@ type Config struct {
 	Serves func(*inbox.Handler) bool
 
 	Late      LateStore     // required if any handler detects late arrivals
+	Repairs   RepairChecker // required if any delivery is a repair
 	Breakers  BreakerStore  // required if any handler has a circuit breaker
 	Haste     HasteStore    // if nil, failed deliveries keep their retry time when a breaker closes
 	Paces     PaceStore     // required if any handler has a rate limit

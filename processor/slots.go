@@ -65,6 +65,10 @@ func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inb
 	s.limitMu.Lock()
 	defer s.limitMu.Unlock()
 
+	if r.DropsRepair() {
+		r = &inbox.Result{Claim: r.Claim, Verdict: inbox.VerdictRelease}
+	}
+
 	now := time.Now()
 	if r.Verdict != inbox.VerdictRelease {
 		s.limit.Observe(h, r, s.slotQueue.outstanding.Load() > 1, now)

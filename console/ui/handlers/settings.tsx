@@ -134,6 +134,13 @@ const advanced = (h: Handler): HandlerSetting[] => [
     irrelevant: h.ordering !== 'key' || !h.pass_rejected
   },
   {
+    field: 'repair_states',
+    label: 'Restore the newest state',
+    hint: 'inboxd sends a subscription’s newest state again if an older event has overwritten it',
+    choices: { true: 'yes', false: 'no' },
+    irrelevant: h.ordering !== 'key'
+  },
+  {
     field: 'late',
     label: 'Late messages',
     hint: 'messages that arrive after a newer one with the same ordering key',
@@ -205,6 +212,7 @@ export function HandlerSettings({ handler: h, me, done }: { handler: Handler; me
       const current = h[field as keyof Handler]
       if (Array.isArray(current)) body[field] = splitList(text).map(n => parseNumber(label, n))
       else if (switches.includes(field)) body[field] = text !== ''
+      else if (field === 'repair_states') body[field] = text === 'true'
       else if (field === 'pull_every') body[field] = text || '0s'
       else if (field === 'max_concurrency') body[field] = parseNumber(label, text || '0')
       else

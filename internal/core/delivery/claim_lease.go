@@ -20,7 +20,8 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @toke
      AS r (id, handler_id, token)
 CROSS JOIN LATERAL (
     SELECT id, handler_id, claim_token, source_id, claim_seq, replay_no, retry_count, max_retry_count, received_at,
-           claimed_at, coalesce(ordering_key, ''), ` + isEarly + `, probe_until, coalesce(first_failed_at, claimed_at)
+           claimed_at, coalesce(ordering_key, ''), ` + isEarly + `, probe_until, coalesce(first_failed_at, claimed_at),
+           repair IS TRUE
     FROM delivery AS d WHERE id = r.id AND handler_id = r.handler_id LIMIT 1
 ) AS d
 WHERE d.claim_token = r.token`
@@ -61,7 +62,7 @@ func (s *Store) Claims(
 			_, err := pgx.ForEachRow(rows, []any{
 				&now, &c.Message, &c.Handler, &token, &c.SourceID, &c.ClaimSeq, &c.ReplayNo, &c.RetryCount,
 				&c.MaxRetryCount, &c.ReceivedAt, &c.ClaimedAt, &c.OrderingKey, &c.Early, pg.Nullable(&c.ProbeUntil),
-				&failingSince,
+				&failingSince, &c.Repair,
 			}, func() error {
 				c.FailingFor = c.ClaimedAt.Sub(failingSince)
 				return add()

@@ -32,4 +32,8 @@ var ColumnRules = []ColumnRule{{
 	Text:      "woken is true or NULL",
 	Condition: `woken IS NOT FALSE`,
 	Tolerated: `false`,
+}, {
+	Text:      "a repair has never failed, and isn't parked",
+	Condition: `repair IS NULL OR repair AND first_failed_at IS NULL AND status NOT IN ('FAILED', 'MANUAL_REQUIRED')`,
+	Tolerated: `false`,
 }}

@@ -10,18 +10,24 @@ import (
 )
 
 // endChosen continues a statement whose CTE chosen has locked deliveries. It replaces each by its outcome. The attempt
-// that has parked a delivery didn't count as a retry, so it is added.
+// that has parked a delivery didn't count as a retry, so it is added. A repair gets no outcome, so that its message
+// stays DONE.
 const endChosen = `, ended AS (
     DELETE FROM delivery AS d USING chosen AS c WHERE d.id = ANY (ARRAY [c.id]) AND d.handler_id = c.handler_id
     RETURNING d.*
-), audited AS (` + auditChosen + `)
-INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
-                     max_retry_count, result, ordering_key, last_error)
-SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no,
-       retry_count + (status = 'MANUAL_REQUIRED')::integer, max_retry_count, @result, ordering_key,
-       coalesce(nullif(@error::text, ''), last_error)
-FROM ended
-RETURNING ` + changedColumns
+), audited AS (` + auditChosen + `), ledger AS (
+    INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
+                         max_retry_count, result, ordering_key, last_error)
+    SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no,
+           retry_count + (status = 'MANUAL_REQUIRED')::integer, max_retry_count, @result, ordering_key,
+           coalesce(nullif(@error::text, ''), last_error)
+    FROM ended WHERE repair IS NULL
+), repairs AS (
+    UPDATE repair AS p SET result = 'discarded', ended_at = now()
+    FROM ended AS e
+    WHERE e.repair AND p.id = ANY (ARRAY [e.id]) AND (p.handler_id, p.replay_no) = (e.handler_id, e.replay_no)
+)
+SELECT ` + changedColumns + ` FROM ended`
 
 // End discards deliveries or marks them as done, as result says. They must be as shown, and have one of the statuses
 // from. That is MANUAL_REQUIRED, unless the operator also asks for FAILED or, in a discard, for PENDING or WAITING.

@@ -28,6 +28,7 @@ func DeleteOrphanLanes(ctx context.Context, conn pg.Conn, page int) error {
 
 // discardOrphans discards the deliveries of deleted handlers, with one branch for each partial index. It leaves
 // PROCESSING deliveries to their processor, so that the result is recorded; a later page finds them if necessary.
+// A repair gets no outcome, because the handler has had its message.
 //
 // The DELETE uses index lookups (see pg.KeepPlans). A hash or merge join would read the whole table, including all dead
 // rows that an old snapshot keeps, only to find nothing.
@@ -54,14 +55,14 @@ WITH orphan AS (
     WHERE d.id = ANY (ARRAY [o.id]) AND d.handler_id = ANY (ARRAY [o.handler_id])
     RETURNING d.*
 ), kept AS (
-    INSERT INTO kept_message (id) SELECT DISTINCT id FROM finished ORDER BY id
+    INSERT INTO kept_message (id) SELECT DISTINCT id FROM finished WHERE repair IS NULL ORDER BY id
     ON CONFLICT (id) DO UPDATE SET discarded_at = now()
 )
 INSERT INTO outcome (id, handler_id, source_id, received_at, finished_at, claim_seq, replay_no, attempts,
                      max_retry_count, result, ordering_key, last_error)
 SELECT id, handler_id, source_id, received_at, now(), claim_seq, replay_no, retry_count, max_retry_count,
        'DISCARDED', ordering_key, 'the handler was deleted'
-FROM finished
+FROM finished WHERE repair IS NULL
 RETURNING id, handler_id`
 
 // DiscardOrphans discards a page of the deliveries of deleted handlers, and returns them.

@@ -29,6 +29,7 @@ type modelHandler struct {
 	ordered, blocks, paused     bool // blocks: a parked delivery blocks its lane
 	delayed, latestOnly, passes bool
 	behind                      bool // its messages have waited for long, so that their lanes are spaced
+	repairs                     bool
 	quiet                       bool // they have arrived close together, and nothing has followed
 }
 
@@ -46,13 +47,15 @@ type modelDelivery struct {
 	due               int // for PENDING and FAILED
 	notBefore         int // the end of its delay
 	retries, replayNo int
-	claim             *modelClaim // while PROCESSING
-	fence             int64       // of the latest claim
-	attempts, stale   int         // rows of the table attempt
-	succeeded         bool        // any of its runs is DONE or was superseded
-	accepted          bool        // the handler has accepted any of its runs
-	requested         bool        // an operator has asked for this run
-	passed            bool        // a later delivery of its lane was accepted
+	claim             *modelClaim  // while PROCESSING
+	fence             int64        // of the latest claim
+	attempts, stale   int          // rows of the table attempt
+	succeeded         bool         // any of its runs is DONE or was superseded
+	accepted          bool         // the handler has accepted any of its runs
+	requested         bool         // an operator has asked for this run
+	passed            bool         // a later delivery of its lane was accepted
+	repair            *modelRepair // while this run is a repair
+	dropped           modelRepair  // the latest repair that was dropped
 	modelPassing
 }
 
@@ -62,6 +65,7 @@ type modelClaim struct {
 	reported   bool // its result has been stored, as valid or as stale
 	valid      bool
 	released   bool
+	isRepair   bool
 	overlapped bool // an older state was in flight at the same time
 }
 
@@ -211,7 +215,7 @@ func (m *model) nextClaims(h *modelHandler, free int) []*modelDelivery {
 }
 
 func (m *model) claim(d *modelDelivery, fence int64) *modelClaim {
-	d.status, d.fence, d.claim = inbox.Processing, fence, &modelClaim{delivery: d}
+	d.status, d.fence, d.claim = inbox.Processing, fence, &modelClaim{delivery: d, isRepair: d.repair != nil}
 	return d.claim
 }
 
@@ -220,8 +224,8 @@ func (m *model) claim(d *modelDelivery, fence int64) *modelClaim {
 func (m *model) report(c *modelClaim, r inbox.Result) bool {
 	d := c.delivery
 	switch {
-	case d.claim != c && r.Verdict == inbox.VerdictRelease:
-		return false // nothing was sent, so nothing is written
+	case d.claim != c && (r.Verdict == inbox.VerdictRelease || (c.isRepair && r.Verdict != inbox.VerdictDone)):
+		return false // neither leaves a row in the ledgers
 	case c.reported:
 		m.seen["ignore stale, repeated"]++
 		return c.valid
@@ -242,6 +246,7 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 		d.status = inbox.Done
 		d.succeeded = true
 		d.accepted = true
+		d.repair = nil
 	case inbox.VerdictRelease:
 		m.seen["release"]++
 		d.status = inbox.Pending
@@ -259,6 +264,10 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 
 // fail applies a failed attempt, and returns retried or parked.
 func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) string {
+	if d.repair != nil {
+		m.dropRepair(d)
+		return "fail a repair"
+	}
 	d.attempts++
 	d.hasFailed, d.failedAgain, r.Uncounted = true, d.hasFailed, r.Uncounted || d.early
 	if r.Verdict == inbox.VerdictPermanent || (d.retries == modelMaxRetries && !r.Uncounted) {
@@ -363,7 +372,7 @@ func (m *model) replay(message *modelMessage, named *modelHandler) bool {
 		} else {
 			m.seen["replay"]++
 		}
-		d.replayNo++
+		d.startRun()
 		d.requested = true
 		m.enqueue(d)
 		m.stepBackUntried(d)

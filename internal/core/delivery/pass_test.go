@@ -130,7 +130,7 @@ WHERE ordering_key IS NOT NULL AND retry_count BETWEEN 1 AND 6
 		}
 		a.review()
 		a.want("a3 a2")
-		if err := orderbreak.Find(t.Context(), a.DB.Pool(), orderbreak.OwnKeysOf(nil, nil)); err != nil {
+		if err := orderbreak.Find(t.Context(), a.DB.Pool(), orderbreak.SheetsOf(nil, nil)); err != nil {
 			t.Fatal(err)
 		}
 		if n := a.Value(t, `SELECT count(*) FROM order_break WHERE id = 2`); n != 1 {

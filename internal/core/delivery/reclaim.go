@@ -31,7 +31,7 @@ WHERE ` + expiredWithin + ` AND ordering_key IS NOT NULL`
 // last column is the time left under the handler's max_age, or NULL if there is no limit. received_at is clamped,
 // because infinity can't be subtracted.
 const readExpired = `
-SELECT id, handler_id, claim_token, retry_count,
+SELECT id, handler_id, claim_token, retry_count, repair IS TRUE,
        (SELECT nullif(h.max_age, '0') FROM handler AS h WHERE h.id = d.handler_id)
            - (now() - greatest('epoch', least(received_at, now())))
 FROM delivery AS d
@@ -152,7 +152,7 @@ func (s *Store) reclaim(
 			token pgtype.UUID
 			left  *time.Duration
 		)
-		err := row.Scan(&r.Message, &r.Handler, &token, &r.RetryCount, &left)
+		err := row.Scan(&r.Message, &r.Handler, &token, &r.RetryCount, &r.Repair, &left)
 
 		r.Token = token.Bytes
 		r.Delay = delay(r.Handler, r.RetryCount)

@@ -70,7 +70,7 @@ func (s *Store) record(ctx context.Context, tx pgx.Tx, rec *recording) (err erro
 //     planner to the lease index, which has a dead entry for every delivery since the last VACUUM.
 //   - Their arrays are wrapped in sub-selects, which hide the lengths, so that PostgreSQL caches one plan.
 func (s *Store) writeResults(ctx context.Context, conn pg.Conn, rec *recording) (err error) {
-	var done, inOrder, failed, released []inbox.Result
+	var done, inOrder, failed, released, dropped []inbox.Result
 	for _, r := range rec.results {
 		switch {
 		case r.Verdict == inbox.VerdictDone && r.InOrder.Key != "":
@@ -79,6 +79,8 @@ func (s *Store) writeResults(ctx context.Context, conn pg.Conn, rec *recording) 
 			done = append(done, r)
 		case r.Verdict == inbox.VerdictRelease:
 			released = append(released, r)
+		case r.DropsRepair():
+			dropped = append(dropped, r)
 		default:
 			failed = append(failed, r)
 		}
@@ -110,6 +112,9 @@ func (s *Store) writeResults(ctx context.Context, conn pg.Conn, rec *recording) 
 		if len(released) > 0 {
 			batch.Queue(recordReleased, claimArgs(released)).Query(read)
 		}
+		if len(dropped) > 0 {
+			batch.Queue(endRepairs, endRepairsArgs(dropped)).Query(read)
+		}
 		if len(rec.spacings) > 0 {
 			batch.Queue(spaceLanes, rec.spacings.args())
 		}
@@ -120,10 +125,10 @@ func (s *Store) writeResults(ctx context.Context, conn pg.Conn, rec *recording) 
 }
 
 // lanesOfResults returns the lanes that may advance, because a result finishes or parks one of their deliveries,
-// or ends a probe. It includes the lanes that the rules of pass_rejected must see.
+// or ends a probe or a repair. It includes the lanes that the rules of pass_rejected must see.
 func (s *Store) lanesOfResults(results []inbox.Result) (lanes []inbox.Lane) {
 	for _, r := range results {
-		ends := r.Verdict == inbox.VerdictDone || mayPark(r) || !r.ProbeUntil.IsZero()
+		ends := r.Verdict == inbox.VerdictDone || mayPark(r) || r.DropsRepair() || !r.ProbeUntil.IsZero()
 		if r.OrderingKey != "" && (ends || s.concernsRules(r)) {
 			lanes = append(lanes, r.Lane())
 		}

@@ -10,10 +10,10 @@ import (
 	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
-// mayBeState reports whether a result is of a handler with latest_only.
+// mayBeState reports whether the rules of latest_only must see a result.
 func (s *Store) mayBeState(r inbox.Result) bool {
 	h := s.Snapshot().Handler(r.Handler)
-	return h != nil && h.LatestOnly
+	return h != nil && h.LatestOnly && !r.DropsRepair()
 }
 
 // readClaimedStates reads the deliveries whose claims are current. Those columns don't change during a claim.

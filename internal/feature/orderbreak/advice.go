@@ -94,13 +94,13 @@ type Withheld struct {
 
 // ToResend returns the messages that restore a handler's order now. It doesn't wait for the leader, but searches and
 // examines by itself, so an operator can run the repair right after a replay.
-func ToResend(ctx context.Context, conn pg.Conn, keys OwnKeys, r Request) (Advice, error) {
-	if _, err := sweep(ctx, conn); err != nil {
+func ToResend(ctx context.Context, conn pg.Conn, sheets *Sheets, r Request) (Advice, error) {
+	if _, err := sweep(ctx, conn, sheets); err != nil {
 		return Advice{}, err
 	}
 
 	c := chooser{Request: r, conn: conn, withheld: map[int64]omission{}}
-	if err := c.chooseAll(ctx, keys); err != nil {
+	if err := c.chooseAll(ctx, sheets); err != nil {
 		return Advice{}, fmt.Errorf("choose the messages that restore the order: %w", pg.MapError(err))
 	}
 	return Advice{Messages: c.messages, Withheld: c.groupWithheld(), More: c.isFull || c.isUnsorted}, nil
@@ -120,7 +120,7 @@ type omission struct {
 	reason      neweststate.Reason
 }
 
-func (c *chooser) chooseAll(ctx context.Context, keys OwnKeys) error {
+func (c *chooser) chooseAll(ctx context.Context, sheets *Sheets) error {
 	args := pg.WithReach(c.Within, pgx.StrictNamedArgs{"handler": c.Handler, "most": maxExamined})
 	delete(args, "handlers")
 	suspects, err := readSuspects(ctx, c.conn, readOfHandler, args)
@@ -129,7 +129,7 @@ func (c *chooser) chooseAll(ctx context.Context, keys OwnKeys) error {
 	}
 
 	for page := range slices.Chunk(suspects, examinePage) {
-		if err := examine(ctx, c.conn, keys, page); err != nil {
+		if err := examine(ctx, c.conn, sheets, page); err != nil {
 			return err
 		}
 		for _, s := range page {

@@ -72,7 +72,8 @@ type state int
 
 const (
 	inOrder state = iota
-	// All the messages that restore the order are on their way, as in a replay of a whole history.
+	// All the messages that restore the order are on their way, as in a replay of a whole history. Or the
+	// automatic repair may still come.
 	repairPending
 	broken
 )
@@ -84,11 +85,11 @@ func readSuspects(ctx context.Context, conn pg.Conn, sql string, args pgx.Strict
 }
 
 // examineAll examines page after page, until one has nothing new. unfinished is true if its turn ends before that.
-func examineAll(ctx context.Context, conn pg.Conn, keys OwnKeys) (unfinished bool, err error) {
+func examineAll(ctx context.Context, conn pg.Conn, sheets *Sheets) (unfinished bool, err error) {
 	for started := time.Now(); time.Since(started) < longestTurn; {
 		page, err := readSuspects(ctx, conn, readNext, pgx.StrictNamedArgs{"page": examinePage})
 		if err == nil {
-			err = examine(ctx, conn, keys, page)
+			err = examine(ctx, conn, sheets, page)
 		}
 		if err != nil {
 			return false, fmt.Errorf("examine breaks of order: %w", pg.MapError(err))
@@ -105,7 +106,7 @@ func (s *suspect) changed() bool {
 }
 
 // examine sets the state of each suspect, and stores it. It forgets those that are in order.
-func examine(ctx context.Context, conn pg.Conn, keys OwnKeys, page []*suspect) error {
+func examine(ctx context.Context, conn pg.Conn, sheets *Sheets, page []*suspect) error {
 	if len(page) == 0 {
 		return nil
 	}
@@ -118,11 +119,15 @@ func examine(ctx context.Context, conn pg.Conn, keys OwnKeys, page []*suspect) e
 			continue
 		}
 		// Fewer messages may be needed, or none, depending on their objects. Only their bodies tell those.
-		if err := addOwnKeys(ctx, conn, keys(s.Source), s.latest); err != nil {
+		if err := addOwnKeys(ctx, conn, sheets.OwnKey(s.Source), s.latest); err != nil {
 			return err
 		}
 		s.latest = withoutHarmful(s.latest)
 		s.judge()
+
+		if err := s.judgeByStates(ctx, conn, sheets.states(s.Source)); err != nil {
+			return err
+		}
 	}
 	return pg.KeepPlans(ctx, conn, func(batch *pgx.Batch) {
 		batch.Queue(lockSuspects)

@@ -52,7 +52,7 @@ const (
 
 	// readLatest has the latest acceptance of each suspect m, and of the messages n that it is compared with. One
 	// statement reads the deliveries and the job's cursor, so that it can't miss a message that the job is just
-	// replaying.
+	// replaying. An automatic repair is no late acceptance.
 	readLatest = `
 SELECT s.no, n.id, n.message_id, n.event_time, n.received_at, n.message_type, n.fetched_headers, o.last_at,
        CASE WHEN n.id = s.id
@@ -79,12 +79,13 @@ CROSS JOIN LATERAL (
     SELECT max(finished_at) FILTER (WHERE ` + isAcceptance + `) AS last_at,
            max(replay_no) FILTER (WHERE ` + isAcceptance + `) AS last_no,
            min(finished_at) FILTER (WHERE ` + isAcceptance + `) AS first_at, min(finished_at) AS first_end
-    FROM outcome WHERE id = n.id AND handler_id = s.handler_id AND finished_at >= n.received_at - @slack
+    FROM outcome AS o WHERE id = n.id AND handler_id = s.handler_id AND finished_at >= n.received_at - @slack
+      AND NOT (n.id = s.id AND ` + isAutomatic + `)
 ) AS o
 WHERE o.last_at IS NOT NULL`
 
-	// forbidBitmaps makes readLatest stop at its limits. PostgreSQL expects a short key, so it would read and sort all
-	// messages of a long one, for each suspect.
+	// forbidBitmaps makes readLatest and noteKeys stop at their limits. PostgreSQL expects a short key, so it would read
+	// and sort all messages of a long one, for each suspect.
 	forbidBitmaps = `SELECT set_config('enable_bitmapscan', 'off', true)`
 
 	readReplays = `SELECT id, created_at, filter FROM job WHERE status = 'running' AND action = 'replay'`

@@ -1,12 +1,18 @@
 // Package orderbreak finds the messages that a handler has accepted after newer ones of their object. It explains that
 // in a message's timeline. If the handler keeps order, it also works out which messages the handler should get again.
-// It never sends them, because handlers have side effects such as mails.
+// It sends only an event that carries nothing but the newest state, because an app may book or ship on any other.
 //
 // The package reads the ledger of outcomes, so it doesn't matter why a message came late, or which release delivered
-// it. The leader's task in task.go has two steps. sweep.go notes the few acceptances that may be late as suspects, in
-// the table order_break. examine.go compares each suspect with the newer messages of its key, as latest.go reads
-// them and by the rules in resend.go. report.go has the result for the finding and for its repair, and repair.go
-// the filter of that job.
+// it. The leader's turn in task.go has these steps:
+//  1. sweep.go notes the few acceptances that may be late as suspects, in the table order_break. If the sheet lists
+//     types that carry only a state, stale_search.go notes their keys in stale_key, and the provider's swaps too.
+//  2. stale_repair.go creates the repairs of those keys, as stale_plan.go decides.
+//  3. examine.go compares each suspect with the newer messages of its key, as latest.go reads them and by the rules in
+//     resend.go.
+//  4. stale_results.go counts the repairs that have ended, and sends their notice.
+//
+// report.go and stale_note.go have the facts for the findings, advice.go the messages for an operator's repair, and
+// repair.go the filter of that job.
 package orderbreak
 
 import (
@@ -31,6 +37,7 @@ type acceptance struct {
 	OwnKey           string        // the message's ordering key without its parent; "" if it isn't known
 	IsRepeat         bool          // the handler's delivery of the message had finished before
 	IsComing         bool          // the message will be sent again without anybody asking
+	IsAutomatic      bool          // it is an automatic repair; only Explain reads that
 	IsErased         bool
 	IsBeforeGap      bool // its key is so long that some newer messages weren't read
 }
@@ -87,6 +94,10 @@ func inTurn(all []acceptance) (sorted []acceptance) {
 
 // explain names the newest message that the handler had accepted before an older one. It returns "" if there is none.
 func explain(older acceptance, all []acceptance) string {
+	if older.IsAutomatic {
+		return "repair: inboxd has sent this state again, because the handler had accepted an older event after it"
+	}
+
 	newest := older
 	for _, a := range all {
 		if a.Handler == older.Handler && a.At.Before(older.At) && compare(a, newest) > 0 {

@@ -9,23 +9,7 @@ import (
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
-	"github.com/inboxd/inboxd/providers"
 )
-
-// OwnKeys returns the function that reads the key that a source's message has without its parent. It returns nil if the
-// source has no parent keys, or is unknown.
-type OwnKeys func(source int64) func(*inbox.Message) string
-
-// OwnKeysOf returns the OwnKeys of some sources. sheets may be nil.
-func OwnKeysOf(sheets *providers.Catalog, sources []*inbox.Source) OwnKeys {
-	return func(id int64) func(*inbox.Message) string {
-		at := slices.IndexFunc(sources, func(s *inbox.Source) bool { return s.ID == id })
-		if at < 0 || sheets == nil {
-			return nil
-		}
-		return sheets.OwnKey(sources[at])
-	}
-}
 
 const readMessages = `
 SELECT m.id, m.content_type, m.headers, m.body

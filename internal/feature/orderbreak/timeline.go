@@ -25,8 +25,14 @@ const (
 	// isAcceptance is true of an outcome that the handler has answered. An operator's DONE has no claim.
 	isAcceptance = `result = 'DONE' AND claim_token IS NOT NULL`
 
+	// isAutomatic is true of the outcome o of an automatic repair. An earlier release may give a replay the number of a
+	// repair that wasn't accepted.
+	isAutomatic = `(o.replay_no > 0 AND EXISTS (
+        SELECT FROM repair AS p WHERE (p.id, p.handler_id, p.replay_no) = (o.id, o.handler_id, o.replay_no)
+          AND coalesce(p.result, 'accepted') = 'accepted' OFFSET 0))`
+
 	readNeighbours = `
-SELECT n.id, n.message_id, o.handler_id, n.event_time, n.received_at, n.fetched_headers, o.finished_at
+SELECT n.id, n.message_id, o.handler_id, n.event_time, n.received_at, n.fetched_headers, o.finished_at, o.is_automatic
 FROM (SELECT * FROM inbox_message WHERE id = @id AND received_at = @received_at) AS m
 CROSS JOIN LATERAL (
     (` + ofKey + afterM + ` ORDER BY n.ordering_key, n.id LIMIT 200)
@@ -35,7 +41,7 @@ CROSS JOIN LATERAL (
      ORDER BY n.ordering_key DESC, n.id DESC LIMIT 200)
 ) AS n
 CROSS JOIN LATERAL (
-    SELECT handler_id, finished_at FROM outcome
+    SELECT handler_id, finished_at, ` + isAutomatic + ` AS is_automatic FROM outcome AS o
     WHERE id = n.id AND finished_at >= n.received_at - @slack::interval AND ` + isAcceptance + ` OFFSET 0
 ) AS o`
 )
@@ -52,7 +58,7 @@ func Explain(ctx context.Context, conn pg.Conn, t *inbox.Timeline) error {
 	})
 	all, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (a acceptance, err error) {
 		err = row.Scan(&a.Message, &a.MessageID, &a.Handler, pg.Nullable(&a.EventTime), &a.ReceivedAt,
-			(*[]byte)(&a.Fetched), &a.At)
+			(*[]byte)(&a.Fetched), &a.At, &a.IsAutomatic)
 		return a, err
 	})
 	if err != nil {

@@ -40,6 +40,9 @@ func (db *DB) measureCounts(ctx context.Context, within *inbox.Reach, v *inbox.V
 	if v.Counts.OrderBreaks, err = orderbreak.Measure(ctx, db.pool, within); err != nil {
 		return err
 	}
+	if v.Counts.Swaps, err = orderbreak.MeasureSwaps(ctx, db.pool, within); err != nil {
+		return err
+	}
 	if v.Counts.Acceptable, err = quarantine.CountPassing(ctx, db.pool); err != nil {
 		return err
 	}

@@ -247,7 +247,7 @@ func (a *stateApp) stale() (objects []string) {
 func (a *stateApp) repair() (messages []int64, more bool) {
 	objectOf := func(m *inbox.Message) string { return string(m.Body) }
 	ownKeys := func(int64) func(*inbox.Message) string { return objectOf }
-	messages, more = a.toResend(ownKeys)
+	messages, more = a.toResend(&orderbreak.Sheets{OwnKey: ownKeys})
 	if len(messages) > 0 {
 		filter := orderbreak.RepairFilter(inbox.Filter{HandlerID: a.HandlerID}, messages)
 		a.RunJob(a.t, a.MustCreateJob(a.t, inbox.Job{Action: inbox.JobReplay, Filter: filter}).ID, 500)

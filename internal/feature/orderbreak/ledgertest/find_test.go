@@ -23,7 +23,7 @@ type ledger struct {
 	stored int
 }
 
-var noOwnKeys = orderbreak.OwnKeysOf(nil, nil)
+var noOwnKeys = orderbreak.SheetsOf(nil, nil)
 
 func newLedger(t *testing.T) *ledger {
 	t.Helper()
@@ -366,7 +366,7 @@ func TestALargeReplay(t *testing.T) {
 }
 
 // toResend chooses a repair with all types.
-func (l *ledger) toResend(keys orderbreak.OwnKeys) (messages []int64, more bool) {
+func (l *ledger) toResend(keys *orderbreak.Sheets) (messages []int64, more bool) {
 	r := orderbreak.Request{Handler: l.HandlerID, Repeats: orderbreak.RepeatsOf(nil, nil), Types: []string{"*"}}
 	advice, err := orderbreak.ToResend(l.t.Context(), l.DB.Pool(), keys, r)
 	l.must(nil, err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
@@ -29,6 +30,10 @@ func (p slowPool) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResu
 
 func (p slowPool) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
 	return p.conn.Query(ctx, sql, args...)
+}
+
+func (p slowPool) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
+	return p.conn.QueryRow(ctx, sql, args...)
 }
 
 func (p slowPool) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
@@ -52,10 +57,13 @@ func TestTheSearchPausesBrieflyWhileSuspectsRemain(t *testing.T) {
 		}
 		defer conn.Close(t.Context())
 
-		task := orderbreak.Task(slowPool{conn: conn}, nil, func() *inbox.Snapshot { return &inbox.Snapshot{} })
+		leader := orderbreak.NewRepairer(orderbreak.Config{
+			Pool: slowPool{conn: conn}, Snapshot: func() *inbox.Snapshot { return &inbox.Snapshot{} },
+			Registerer: prometheus.NewRegistry(),
+		})
 		for turn, want := range []time.Duration{10 * time.Second, time.Minute} {
-			if pause, err := task.Step(t.Context()); pause != want || err != nil {
-				t.Errorf("after turn %d, Step = %v, %v, want %v", turn+1, pause, err, want)
+			if pause, err := leader.Turn(t.Context()); pause != want || err != nil {
+				t.Errorf("after turn %d, Turn = %v, %v, want %v", turn+1, pause, err, want)
 			}
 			if _, err := conn.Exec(t.Context(), `UPDATE order_sweep SET swept_to = now()`); err != nil {
 				t.Fatal(err)
