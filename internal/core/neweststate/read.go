@@ -57,7 +57,8 @@ SELECT EXISTS (SELECT FROM gap_check WHERE source_id = @source AND status = 'run
        EXISTS (SELECT FROM unnest(@indexed::bigint[]) AS e (id)
                WHERE NOT EXISTS (SELECT FROM lookup_value WHERE id = e.id AND value = @customer OFFSET 0))`
 
-	// readCustomer also goes by the ordering key, because a lookup value that equals it may not be stored.
+	// readCustomer also goes by the ordering key, because a lookup value that equals it may not be stored. No index
+	// matches its other conditions, or PostgreSQL might read the whole primary key.
 	readCustomer = `
 SELECT ` + messageColumns + `
 FROM ((SELECT id, received_at FROM lookup_value
@@ -65,7 +66,7 @@ FROM ((SELECT id, received_at FROM lookup_value
       UNION
       (SELECT id, received_at FROM inbox_message
        WHERE (ordering_key, id) > (@customer::text, 0) AND ordering_key <= @customer
-         AND source_id + 0 = @source AND received_at >= @since
+         AND source_id + 0 = @source AND received_at + interval '0' >= @since
        ORDER BY ordering_key DESC, id DESC LIMIT @most)) AS found
 CROSS JOIN LATERAL (SELECT * FROM inbox_message WHERE id = found.id AND received_at = found.received_at LIMIT 1) AS n
 WHERE found.id <> ALL (@known::bigint[])`
