@@ -52,6 +52,7 @@ var examples = map[string][]string{
 	"handlers pause":          {"inboxd handlers pause books --reason 'release 7'"},
 	"handlers resume":         {"inboxd handlers resume books"},
 	"handlers tenants":        {"inboxd handlers tenants books"},
+	"handlers dismiss-order":  {"inboxd handlers dismiss-order books --reason 'corrected by hand'"},
 	"handlers release":        {"inboxd handlers release books acme.myshopify.com"},
 	"handlers secrets list":   {"inboxd handlers secrets list books"},
 	"handlers secrets rotate": {"inboxd handlers secrets rotate books --overlap 24h"},
