@@ -54,7 +54,10 @@ func TestDefaultsOfANewSource(t *testing.T) {
 			newStripe + `, "tenant_key": "{query:a}", "settings": {"duplicate": {"own_message": true}}`,
 			`{"duplicate":{"own_message":true}} tenant={query:a} token=false`,
 		},
-		{`"provider": "mollie", "variant": "classic", "access": {"path_token": ""}`, `{"keep_query":["key"]} tenant= token=false`},
+		{
+			`"provider": "mollie", "variant": "classic", "access": {"path_token": ""}`,
+			`{"keep_query":["key"]} tenant= token=false`,
+		},
 		{
 			`"provider": "mollie", "variant": "classic-token", "mock": true, "settings": {"keep_query": []}`,
 			"{} tenant= token=false",
