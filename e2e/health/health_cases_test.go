@@ -179,7 +179,7 @@ func (p *patient) parkedFailAgain() func(client.Finding) {
 
 func (p *patient) deadHandler() func(client.Finding) {
 	p.webhooks(rig.ShopSecret)
-	answer := p.subscribe(http.StatusBadGateway, "--backoff-base", "1h")
+	answer := p.subscribe(http.StatusBadGateway, "--backoff-base", "1h", "--pass-rejected=false") // and so no breaker
 	p.post(31, "paid")
 	p.await(31, "delivery", `status = 'FAILED'`)
 	return func(f client.Finding) {
