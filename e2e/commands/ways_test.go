@@ -4,6 +4,7 @@ package commands_test
 
 import (
 	"cmp"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -13,8 +14,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -22,7 +26,8 @@ import (
 var connectAdds = map[string]string{
 	"handler as_provider":  "all",
 	"handler check_answer": "all",
-	"source access":        "",
+	"source access": "bitbucket cainiao easyship github google-play-rtdn google-pubsub linear midtrans pagerduty " +
+		"paypal paytm razorpay recurly sentry shopify twilio usps woocommerce zendesk",
 }
 
 // TestEachWayHasTheSameDefaults creates a source and a handler for every sheet by the API, the commands, a file and
@@ -33,19 +38,27 @@ func TestEachWayHasTheSameDefaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	i := rig.NewWorld(t).Start(t)
+	i := rig.NewWorld(t).Start(t, func(c *gateway.Config) { c.Settings.PublicURL = "https://hooks.example" })
 	app := rig.NewDownstream(t, nil).URL
 	sheets := slices.DeleteFunc(catalog.Names(), func(name string) bool { return name == inbox.ProviderQueue })
 
 	var fileSources, fileHandlers []any
 	for _, sheet := range sheets {
-		given := neededBy(t, catalog, sheet)
-		var flags []string
-		for name, value := range given {
-			flags = append(flags, fmt.Sprintf("--%s=%s", name, value))
+		account := accountAt(t, catalog, sheet)
+		settings := json.RawMessage(cmp.Or(string(account.Settings), "{}"))
+		flags := []string{"--settings", string(settings)}
+		given := map[string]any{"provider": sheet, "settings": settings}
+		if catalog.DefaultVariant(sheet) == "" && account.Variant != "" {
+			flags = append(flags, "--variant", account.Variant)
+			given["variant"] = account.Variant
+		}
+		secrets := []string{}
+		for _, secret := range account.Secrets {
+			flags = append(flags, "--secret-file", rig.TempFile(t, secret.Reveal()))
+			secrets = append(secrets, secret.Reveal())
 		}
 		source := func(way string) map[string]any {
-			entry := map[string]any{"name": sheet + way, "provider": sheet, "mock": true}
+			entry := map[string]any{"name": sheet + way, "secrets": secrets}
 			maps.Copy(entry, given)
 			return entry
 		}
@@ -53,17 +66,22 @@ func TestEachWayHasTheSameDefaults(t *testing.T) {
 			return map[string]any{"name": sheet + way, "url": app + "/" + sheet + way, "sources": []string{sheet + way}}
 		}
 
-		i.Call(t, http.MethodPost, "/sources", source("-api"), nil)
+		var created client.Source
+		i.Call(t, http.MethodPost, "/sources", source("-api"), &created)
 		i.Call(t, http.MethodPost, "/handlers", handler("-api"), nil)
 
 		name := sheet + "-command"
-		i.Say(t, 0, append([]string{"sources", "create", name, "--provider", sheet, "--mock"}, flags...)...)
+		i.Say(t, 0, append([]string{"sources", "create", name, "--provider", sheet}, flags...)...)
 		i.Say(t, 0, "handlers", "create", name, "--source", name, "--to", app+"/"+name)
 
-		connection := map[string]any{"source": source("-connect"), "url": app + "/" + sheet + "-connect"}
-		i.Call(t, http.MethodPost, "/connect", connection, nil)
+		name = sheet + "-connect"
+		i.Say(t, 0, append([]string{"connect", sheet, "--name", name, "--to", app + "/" + name}, flags...)...)
 
-		fileSources = append(fileSources, source("-file"))
+		entry := source("-file")
+		if strings.Contains(*created.URL, sheet+"-api/") { // apply can't show a generated token, so it asks for one
+			entry["access"] = map[string]any{"path_token": rand.Text()}
+		}
+		fileSources = append(fileSources, entry)
 		fileHandlers = append(fileHandlers, handler("-file"))
 	}
 	file, _ := json.Marshal(map[string]any{"sources": fileSources, "handlers": fileHandlers})
@@ -94,17 +112,18 @@ func TestEachWayHasTheSameDefaults(t *testing.T) {
 	}
 }
 
-// neededBy returns the fields without which a source of the sheet can't be created.
-func neededBy(t *testing.T, catalog *providers.Catalog, sheet string) map[string]any {
+// accountAt returns the secrets and settings that a user has for a sheet, and a variant in case it has no default.
+func accountAt(t *testing.T, catalog *providers.Catalog, sheet string) *inbox.Source {
 	t.Helper()
+	p, _ := catalog.Provider(sheet)
+	account, err := mocksource.Shared(catalog, sheet, cmp.Or(p.Default, p.Current().Variants[0].Name))
+	if err != nil {
+		t.Fatal(err)
+	}
 	if sheet == "hmac" {
-		const settings = `{"signature": {"in": "header:X-Signature"}, "message_id": "{json:id}"}`
-		return map[string]any{"settings": json.RawMessage(settings)}
+		account.Settings = []byte(`{"signature": {"in": "header:X-Signature"}, "message_id": "{json:id}"}`)
 	}
-	if p, _ := catalog.Provider(sheet); p.Default == "" && p.Variants[0].Name != "" {
-		return map[string]any{"variant": cmp.Or(p.Variants[0].ReplacedBy, p.Variants[0].Name)}
-	}
-	return nil
+	return account
 }
 
 // storedSettings returns, by name, the exported settings of the source and the handler, except their own names.

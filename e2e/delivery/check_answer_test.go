@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
