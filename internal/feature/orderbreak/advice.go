@@ -22,6 +22,11 @@ const (
 SELECT ` + suspectColumns + ` FROM order_break WHERE handler_id = @handler AND ` + inSources + `
 ORDER BY broken_at DESC NULLS LAST, examined_at NULLS FIRST, id DESC LIMIT @most`
 
+	// readStaleOfHandler also has the provider's swaps, which are no suspects.
+	readStaleOfHandler = `
+SELECT id, source_id, received_at FROM stale_key WHERE handler_id = @handler AND ` + inSources + `
+ORDER BY noted_at DESC LIMIT @most`
+
 	maxExamined = 10_000 // for one repair
 )
 
@@ -121,9 +126,7 @@ type omission struct {
 }
 
 func (c *chooser) chooseAll(ctx context.Context, sheets *Sheets) error {
-	args := pg.WithReach(c.Within, pgx.StrictNamedArgs{"handler": c.Handler, "most": maxExamined})
-	delete(args, "handlers")
-	suspects, err := readSuspects(ctx, c.conn, readOfHandler, args)
+	suspects, err := readSuspects(ctx, c.conn, readOfHandler, c.args())
 	if err != nil {
 		return err
 	}
@@ -132,20 +135,42 @@ func (c *chooser) chooseAll(ctx context.Context, sheets *Sheets) error {
 		if err := examine(ctx, c.conn, sheets, page); err != nil {
 			return err
 		}
-		for _, s := range page {
-			resend, err := c.choose(ctx, s)
-			if err != nil {
-				return err
-			}
+		if err := c.addAll(ctx, page); err != nil || c.isFull {
+			return err
+		}
+	}
 
-			var fits bool
-			c.messages, fits = withResent(c.messages, resend)
-			c.isFull = c.isFull || !fits
-			c.isUnsorted = c.isUnsorted || !slices.IsSorted(resend)
+	rows, _ := c.conn.Query(ctx, readStaleOfHandler, pg.Planned, c.args())
+	stale, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*suspect, error) {
+		s := &suspect{state: broken}
+		return s, row.Scan(&s.Message, &s.Source, &s.ReceivedAt)
+	})
+	if err != nil {
+		return err
+	}
+	return c.addAll(ctx, stale)
+}
+
+func (c *chooser) args() pgx.StrictNamedArgs {
+	args := pg.WithReach(c.Within, pgx.StrictNamedArgs{"handler": c.Handler, "most": maxExamined})
+	delete(args, "handlers")
+	return args
+}
+
+// addAll adds the messages of the suspects, until those of one don't fit.
+func (c *chooser) addAll(ctx context.Context, suspects []*suspect) error {
+	for _, s := range suspects {
+		resend, err := c.choose(ctx, s)
+		if err != nil {
+			return err
 		}
-		if c.isFull {
-			break
+
+		var fits bool
+		if c.messages, fits = withResent(c.messages, resend); !fits {
+			c.isFull = true
+			return nil
 		}
+		c.isUnsorted = c.isUnsorted || !slices.IsSorted(resend)
 	}
 	return nil
 }
@@ -192,7 +217,9 @@ func (c *chooser) choose(ctx context.Context, s *suspect) ([]int64, error) {
 			newer = append(newer, message)
 		}
 	}
-	if d.Reason == neweststate.Send {
+	isUsable := d.Reason != neweststate.Erased && d.Reason != neweststate.NotNewest && !d.Reason.IsTemporary()
+	isForced := isUsable && slices.Contains(c.Types, d.State.Type)
+	if d.Reason == neweststate.Send || isForced {
 		return slices.Concat(older, []int64{d.State.Message}, newer), nil
 	}
 

@@ -14,9 +14,18 @@ import (
 const (
 	actionDismiss inbox.Action = "handler.dismiss_order"
 
+	// dismissBreaks also ends the note on the provider's swaps, but no repair that is still coming.
 	dismissBreaks = `
-DELETE FROM order_break
-WHERE handler_id = @handler AND broken_at <= coalesce(@until, now()) AND ` + inSources
+WITH breaks AS (
+    DELETE FROM order_break
+    WHERE handler_id = @handler AND broken_at <= coalesce(@until, now()) AND ` + inSources + `
+    RETURNING id
+), keys AS (
+    DELETE FROM stale_key
+    WHERE handler_id = @handler AND given_up AND noted_at <= coalesce(@until, now()) AND ` + inSources + `
+    RETURNING by_provider
+)
+SELECT (SELECT count(*) FROM breaks) + (SELECT count(*) FROM keys WHERE by_provider)`
 )
 
 // Dismiss stops reporting a handler's breaks that were found up to a time, or up to now if it is zero. It returns their
@@ -31,12 +40,10 @@ func Dismiss(
 		if _, err := tx.Exec(ctx, lockSuspects); err != nil {
 			return err
 		}
-		tag, err := tx.Exec(ctx, dismissBreaks, pg.Planned, args)
-		if err != nil {
+		if err := tx.QueryRow(ctx, dismissBreaks, pg.Planned, args).Scan(&n); err != nil {
 			return err
 		}
 
-		n = tag.RowsAffected()
 		after := map[string]any{"messages": n}
 		return pg.Audit(ctx, tx, by, pg.Change{Action: actionDismiss, Object: h.Name, Handler: h.ID, After: after})
 	})
