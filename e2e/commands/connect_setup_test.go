@@ -270,7 +270,8 @@ func TestNewAnswerRuleNamesHandlers(t *testing.T) {
 	t.Parallel()
 	i := rig.NewWorld(t).Start(t)
 	i.Expect(t, 0, "sources create shop --provider adyen --secret-file "+rig.TempFile(t, strings.Repeat("4c1d", 16)))
-	i.Expect(t, 0, "handlers create app --source shop --as-provider --to "+rig.NewDownstream(t, nil).URL)
+	i.Expect(t, 0, "handlers create app --source shop --as-provider --check-answer=false --to "+
+		rig.NewDownstream(t, nil).URL)
 	i.Expect(t, 0, `sources change shop --settings {"answer":{"accepted":[{"value":"{trim:body}","equals":"ok"}]}}`,
 		"inboxd handlers change app --check-answer")
 }
