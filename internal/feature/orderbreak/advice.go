@@ -166,7 +166,8 @@ func (c *chooser) addAll(ctx context.Context, suspects []*suspect) error {
 		}
 
 		var fits bool
-		if c.messages, fits = withResent(c.messages, resend); !fits {
+		c.messages, fits = withResent(c.messages, resend)
+		if !fits {
 			c.isFull = true
 			return nil
 		}
