@@ -14,7 +14,7 @@ async function night(t) {
   const crm = { answer: /** @type {any} */ (undefined) }
   const service = await handler(t, r => crm.answer ?? (r.body.includes('odd') ? 422 : 503))
   await shop(inboxd)
-  const settings = { sources: ['shop'], backoff_base: '1h', permanent_statuses: [422], breaker_failures: 0 }
+  const settings = { sources: ['shop'], backoff_base: '1h', permanent_statuses: [422], pass_rejected: false }
   await inboxd.call('POST', '/handlers', { name: 'crm', url: service.url, ...settings })
   for (let n = 0; n < 5; n++) await post(inboxd, { id: 'm' + n, type: n < 2 ? 'odd' : 'usual' })
   await until(async () => {

@@ -15,6 +15,7 @@ test('a retry that fails again is not shown as done', async t => {
     url: crm.url,
     sources: ['shop'],
     permanent_statuses: [422],
+    pass_rejected: false,
     backoff_base: '1h'
   })
   for (let n = 0; n < 8; n++) await post(inboxd, { id: `m${n}`, type: 'order.paid' })
@@ -54,6 +55,8 @@ test('the page of a message retries a failed delivery and shows the response', a
     name: 'crm',
     url: crm.url,
     sources: ['shop'],
+    ordering: 'none',
+    pass_rejected: false,
     max_retry_count: 11,
     backoff_base: '1ms',
     backoff_cap: '1ms'

@@ -26,7 +26,13 @@ test('every list says that its scan has stopped, and goes on', async t => {
   const inboxd = await start(t)
   const app = await handler(t, request => (request.body.includes('refund') ? 500 : 200))
   await shop(inboxd)
-  await inboxd.call('POST', '/handlers', { name: 'quiet', url: app.url, sources: ['shop'], backoff_base: '1h' })
+  await inboxd.call('POST', '/handlers', {
+    name: 'quiet',
+    url: app.url,
+    sources: ['shop'],
+    backoff_base: '1h',
+    pass_rejected: false
+  })
   for (const [id, type] of [
     ['m1', 'paid'],
     ['m2', 'paid'],

@@ -14,7 +14,14 @@ async function withSixHandlers(/** @type {import('./inboxd.mjs').Test} */ t) {
   const bad = await handler(t, () => 500)
   for (const name of ['analytics', 'billing', 'books', 'mail', 'search', 'warehouse']) {
     const url = (name === 'billing' ? bad : good).url + name
-    await inboxd.call('POST', '/handlers', { name, url, sources: ['shop'], backoff_base: '1h' })
+    await inboxd.call('POST', '/handlers', {
+      name,
+      url,
+      sources: ['shop'],
+      backoff_base: '1h',
+      pass_rejected: false,
+      ordering: 'none'
+    })
   }
   await post(inboxd, { id: 'evt_1', type, key: 'sub_57' })
   await until(async () => {
