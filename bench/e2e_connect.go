@@ -37,6 +37,10 @@ var connectRuns = []connectRun{
 		kind: e2eKind{slots: defaultConcurrency, perKey: 3, backlog: true},
 	},
 	{
+		flag: "subscriptions", name: "e2e, connect, events of subscriptions",
+		kind: e2eKind{slots: defaultConcurrency, subscriptions: true},
+	},
+	{
 		flag: "slow", name: "e2e, connect, 150 a second to an app of 200 ms",
 		kind: e2eKind{slots: defaultConcurrency, rate: 150, appTakes: 200 * time.Millisecond, share: 80},
 	},

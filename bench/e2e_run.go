@@ -25,8 +25,9 @@ type e2eKind struct {
 	handlers int    // the number of handlers that get each message; 0 means 1
 	profile  string // the file for the gateway's CPU profile; "" for none
 
-	lookupKeys bool // the source has two lookup keys
-	setUp      setUp
+	subscriptions bool // the events are those of Stripe's subscriptions, among which the leader searches for swaps
+	lookupKeys    bool // the source has two lookup keys
+	setUp         setUp
 
 	share    int           // the run has this fraction of --messages, such as 40 for a fortieth; 0 means all
 	slots    int           // the handler's concurrency; 0 means --concurrency
@@ -135,7 +136,8 @@ func (cmd *e2eCommand) runOnce(ctx context.Context, subject e2eSubject, kind e2e
 	load, err := startLoadWhenEmpty(ctx, conn, "--to=http://"+address, "--database-url="+subject.sourceURL,
 		fmt.Sprintf("--rate=%d", kind.rate), fmt.Sprintf("--connections=%d", cmd.Connections),
 		fmt.Sprintf("--messages=%d", messages), fmt.Sprintf("--size=%d", cmd.Size), "--times",
-		fmt.Sprintf("--one-key=%t", kind.oneKey), fmt.Sprintf("--per-key=%d", kind.perKey))
+		fmt.Sprintf("--one-key=%t", kind.oneKey), fmt.Sprintf("--per-key=%d", kind.perKey),
+		fmt.Sprintf("--subscriptions=%t", kind.subscriptions))
 	if err != nil {
 		return run, err
 	}

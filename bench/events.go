@@ -22,6 +22,8 @@ var (
 	invoiceTemplate string
 	//go:embed events/line.json
 	lineTemplate string
+	//go:embed events/subscription.json
+	subscriptionTemplate string
 )
 
 const (
@@ -40,12 +42,24 @@ type eventGenerator struct {
 	oneKey bool   // all events are updates of one object
 	perKey int    // unless 0, each object has this number of updates in a row
 	count  int    // of the events so far
+
+	subscriptions bool // each subscription has the events of subscriptionTypes, without a swap
 }
+
+var subscriptionTypes = []string{"created", "updated", "updated", "deleted"}
+
+// openSubscriptions is the distance between a subscription's events, so that concurrent requests can't swap them.
+const openSubscriptions = 2000
 
 // next returns an event with the given id. About one in a hundred has the ordering key of the event before it.
 func (g *eventGenerator) next(id string) ([]byte, error) {
 	var eventType, template string
 	switch n := rand.IntN(100); {
+	case g.subscriptions:
+		round := g.count / openSubscriptions
+		eventType = "customer.subscription." + subscriptionTypes[round%len(subscriptionTypes)]
+		template = subscriptionTemplate
+		g.object = fmt.Sprint("sub_", round/len(subscriptionTypes), "_", g.count%openSubscriptions)
 	case g.oneKey:
 		eventType = "charge.updated"
 		template = chargeTemplate
@@ -71,8 +85,13 @@ func (g *eventGenerator) next(id string) ([]byte, error) {
 	}
 	g.count++
 
+	event := fmt.Sprintf(eventTemplate, id, template, eventType)
+	if g.subscriptions { // the first time is the event's, and random ones would be swaps
+		event = strings.Replace(event, `"$time"`, strconv.FormatInt(time.Now().Unix(), 10), 1)
+	}
+
 	var filled, indented bytes.Buffer
-	g.fill(&filled, fmt.Sprintf(eventTemplate, id, template, eventType))
+	g.fill(&filled, event)
 	if err := json.Indent(&indented, filled.Bytes(), "", "  "); err != nil {
 		return nil, fmt.Errorf("generate an event of the type %s: %w", eventType, err)
 	}

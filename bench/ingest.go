@@ -240,14 +240,15 @@ func (cmd *gatewayCommand) Run(ctx context.Context, p *Program) error {
 // request in flight.
 type loadCommand struct {
 	childDatabase
-	To          string `required:""`
-	Connections int    `required:""`
-	Messages    int    `required:""`
-	Size        int    `required:""` // 0 means generated events
-	Rate        int    // messages per second; 0 means full speed
-	Times       bool
-	OneKey      bool
-	PerKey      int
+	To            string `required:""`
+	Connections   int    `required:""`
+	Messages      int    `required:""`
+	Size          int    `required:""` // 0 means generated events
+	Rate          int    // messages per second; 0 means full speed
+	Times         bool
+	OneKey        bool
+	PerKey        int
+	Subscriptions bool
 
 	CountRefused bool // count the 503s, instead of failing at the first
 	AwaitEOF     bool // after the warm-up, wait until standard input is closed
@@ -317,7 +318,7 @@ func (cmd *loadCommand) Run(ctx context.Context, p *Program) error {
 	warmUp := warmUp(cmd.Messages)
 	requests := make([][]byte, warmUp+cmd.Messages)
 	var (
-		events = eventGenerator{oneKey: cmd.OneKey, perKey: cmd.PerKey}
+		events = eventGenerator{oneKey: cmd.OneKey, perKey: cmd.PerKey, subscriptions: cmd.Subscriptions}
 		size   int
 	)
 	for i := range requests {
