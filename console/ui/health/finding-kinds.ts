@@ -23,6 +23,7 @@ const kinds: Record<string, [title: string, noun?: string]> = {
   lease_expired: ['A lease has expired', 'delivery'],
   expression_failed: ['The expression has failed', 'message'],
   order_broken: ['Events came out of order', 'message'],
+  order_swapped: ['A state may be stale', 'object'],
   handler_type_doubtful: ['A type looks mistyped'],
   types_rejected: ['The app rejects some types'],
   sent_twice: ['Messages arrive twice'],
