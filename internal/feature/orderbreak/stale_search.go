@@ -53,7 +53,8 @@ const (
 	// That starts no repair, but it may end a note.
 	mayMatter = `(o.replay_no = 0
            OR EXISTS (SELECT FROM stale_key
-                      WHERE (handler_id, source_id, ordering_key) = (o.handler_id, o.source_id, o.ordering_key) OFFSET 0)
+                      WHERE (handler_id, source_id, ordering_key) = (o.handler_id, o.source_id, o.ordering_key)
+                      OFFSET 0)
            OR NOT EXISTS (SELECT FROM outcome
                           WHERE id = o.id AND handler_id = o.handler_id AND replay_no < o.replay_no
                             AND finished_at >= o.received_at - @slack::interval OFFSET 0))`
