@@ -49,7 +49,10 @@ func TestSequences(t *testing.T) {
 		})
 		t.Run(name+"/plain", func(t *testing.T) {
 			r := &sequenceRun{sequence: sequences[name], w: w, i: i, stored: make(chan struct{})}
-			r.checkOrderPromise(t, r.createPlain(t, catalog, r.command(t, page, name)))
+			summary := r.createPlain(t, catalog, r.command(t, page, name))
+			if r.unordered == "" || r.unordered == anyOrder { // other words are the sheet's advice, which connect prints
+				r.checkOrderPromise(t, summary)
+			}
 			r.play(t)
 		})
 	}
@@ -143,7 +146,7 @@ func (r *sequenceRun) connect(t *testing.T, catalog *providers.Catalog, c comman
 }
 
 // createPlain creates the source with the flags of connect's command, and a handler without any setting. It returns
-// what the second command has printed, as one line.
+// the handler's JSON, which has its summary.
 func (r *sequenceRun) createPlain(t *testing.T, catalog *providers.Catalog, c commandLine) string {
 	t.Helper()
 	r.name = cmp.Or(c.flag("--name"), c[1]) + "-plain"
@@ -151,8 +154,10 @@ func (r *sequenceRun) createPlain(t *testing.T, catalog *providers.Catalog, c co
 	r.failure = appAnswer{}
 	c, app := r.prepare(t, catalog, c.without("--name"))
 	r.createSource(t, slices.Concat([]string{"sources", "create", r.name, "--provider"}, c[1:]))
-	out, _ := r.i.Say(t, 0, "handlers", "create", r.name, "--source", r.name, "--to", app)
-	return strings.Join(strings.Fields(out), " ")
+	if url, isToFill := strings.CutSuffix(r.url, "=SECRET"); isToFill { // as the command tells the user
+		r.url = url + "=" + r.vendor.source.Secrets[0].Reveal()
+	}
+	return r.i.Command(t, 0, "handlers", "create", r.name, "--source", r.name, "--to", app, "--json")
 }
 
 // prepare makes the vendor, and starts the app. It returns connect's command with generated secrets and without --to,
