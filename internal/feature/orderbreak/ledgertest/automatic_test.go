@@ -50,7 +50,9 @@ func TestTheNewestStateIsRestored(t *testing.T) {
 		"a leader of 0.4.7":      {swapAfter(`UPDATE order_sweep SET swept_to = now()`), "updated@1", ""},
 		"a provider's late retry": {func(s *shop) {
 			s.deliver("deleted@-600" + strings.Repeat(" invoice.paid@-599", 12))
-			s.Exec(s.t, `UPDATE order_sweep SET swept_to = now(), keys_swept_to = now()`)
+			s.Exec(s.t, `
+UPDATE outcome SET finished_at = finished_at - interval '1 min';
+UPDATE order_sweep SET swept_to = now(), keys_swept_to = now()`)
 			s.deliver("updated@-900")
 		}, "deleted@-600", ""},
 		"an operator's replay": {func(s *shop) {
