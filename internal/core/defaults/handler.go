@@ -70,6 +70,10 @@ func Handler(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Sour
 	fill(named, settingKeepAnswers, &h.KeepAnswers, handlerkind.Of(h) == handlerkind.HTTP)
 
 	chosen := orderFor(catalog, h, sources, named)
+	namesBreaker := named[settingBreakerFailures] && h.Breaker.Failures > 0
+	if namesBreaker && chosen == noOrder && h.MaxConcurrency == 0 {
+		chosen.passRejected = false // there is nothing to pass, and the user's breaker would ignore a 500
+	}
 	fill(named, settingOrdering, &h.Ordering, chosen.ordering)
 	fill(named, settingWhenParked, &h.WhenParked, chosen.whenParked)
 	fill(named, settingPassRejected, &h.PassRejected, chosen.passRejected)

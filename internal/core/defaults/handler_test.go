@@ -78,6 +78,9 @@ func TestOrderOfANewHandler(t *testing.T) {
 		"block by name":      {sources: "shop", named: "when_parked", want: strict},
 		"no passing by name": {sources: "shop", named: "pass_rejected", want: "key skip false 5s 0"},
 		"no breaker by name": {sources: "shop", named: "breaker_failures", want: "key skip true 5s 0"},
+		"a breaker, no order": {
+			"keyless", "breaker_failures", func(h *handler) { h.Breaker.Failures = 3 }, "none block false 45s 3",
+		},
 		"a breaker, an outbox": {
 			"outbox", "breaker_failures", func(h *handler) { h.Breaker.Failures = 3 }, "key block false 45s 3",
 		},
