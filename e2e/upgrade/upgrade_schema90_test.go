@@ -45,7 +45,7 @@ func TestUpgradeSchema90(t *testing.T) {
 	ada.Expect(t, 0, "inboxd sources get pay --json", `"keep_path": true`)
 	ada.Expect(t, 0, "inboxd handlers get pay --json", `"check_answer": true`)
 	ada.Expect(t, 0, "inboxd handlers get bulk --json", `"max_concurrency": 8`)
-	ada.Expect(t, 0, "inboxd replay --handler shops --out-of-order --type * --dry-run --json",
+	ada.Expect(t, 0, "inboxd replay --handler shops --out-of-order --type '*' --dry-run --json",
 		`"message_type": "order.updated"`)
 	for _, handler := range []string{"shops", "stripe", "pay", "bulk"} {
 		ada.Expect(t, 0, "inboxd handlers resume "+handler)

@@ -45,7 +45,7 @@ func TestUpgradeSchema91(t *testing.T) {
 	released.RepeatOrderState(t, i, schema91Shops, 2, "north", 57)
 	released.PostOrderState(t, i, schema91Shops, 6, "north", 57)
 	ada.Expect(t, 0, "inboxd handlers get stripe --json", `"max_concurrency": 20`)
-	ada.Expect(t, 0, "inboxd replay --handler shops --out-of-order --type * --dry-run --json", `"deliveries": 2`)
+	ada.Expect(t, 0, "inboxd replay --handler shops --out-of-order --type '*' --dry-run --json", `"deliveries": 2`)
 	ada.Expect(t, 0, "inboxd replay --failed --handler stock --dry-run --json", `"late": {`, `"stock": 1`)
 
 	for _, handler := range []string{"shops", "stripe", "pay", "stock"} {
