@@ -18,7 +18,7 @@ func TestSourcesThatNeedAPathToken(t *testing.T) {
 	wholeSheets := []string{"mailgun", "mercadopago", "microsoft-graph", "none", "pagbank", "shipengine", "wise"}
 	variants := []string{
 		"adyen standard", "mollie classic", "mpesa unsigned", "shipstation signed", "shipstation unsigned",
-		"worldpay wpg", "yookassa plain",
+		"worldpay wpg", "worldpay wpg-every-amount", "yookassa plain",
 	}
 
 	for _, name := range catalog.Names() {
