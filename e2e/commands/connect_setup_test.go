@@ -207,25 +207,34 @@ func TestBothEnvironmentsOfApple(t *testing.T) {
 // The variant by-waybill stores each scan as a message, and only as_provider puts the push around it again.
 func TestVariantThatSplitsRequests(t *testing.T) {
 	t.Parallel()
-	i := rig.NewWorld(t).Start(t)
+	w := rig.NewWorld(t)
+	i := w.Start(t)
 	to := " --source sf --to " + rig.NewDownstream(t, nil).URL
-	const advised = "sources change sf --variant by-waybill"
-	i.Expect(t, 0, "sources create sf --provider sf-express --secret-file "+rig.TempFile(t, appSecret))
-	i.Expect(t, 0, "handlers create app --as-provider"+to)
-	i.Expect(t, 1, "doctor --production", advised)
-
-	i.Expect(t, 0, "handlers create ledger"+to)
-	if out := i.Command(t, 1, "doctor", "--production"); strings.Contains(out, advised) {
-		t.Errorf("doctor advises a variant that changes the body for ledger:\n%s", out)
+	const (
+		advised   = "sources change sf --variant by-waybill"
+		condition = "each handler expects the new bodies"
+	)
+	wantAdvice := func(withCondition bool) {
+		t.Helper()
+		out := i.Command(t, 1, "doctor", "--production")
+		if !strings.Contains(out, advised) || strings.Contains(out, condition) != withCondition {
+			t.Errorf("doctor must advise the variant, and name the bodies: %t\n%s", withCondition, out)
+		}
 	}
+	storeAsOld(t, w, i, "sources create sf --provider sf-express --variant url-token --secret-file "+
+		rig.TempFile(t, appSecret))
+	i.Expect(t, 0, "handlers create app --as-provider"+to)
+	wantAdvice(false)
+
+	i.Expect(t, 0, "handlers create ledger --body-form item"+to)
+	wantAdvice(true)
 	i.Expect(t, 0, "handlers create picky --as-provider --expression has(body.Body)"+to)
 	i.Expect(t, 0, advised, "each item", "for the handlers ledger, picky.")
-	i.Expect(t, 1, "doctor --production", "If the app was written for inboxd, accept this finding instead")
 	i.Expect(t, 0, "sources change sf --variant url-token", "a whole request", "for the handlers ledger, picky.")
 	i.Expect(t, 0, "handlers delete picky")
 	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "sf.yaml", "sources: [{name: sf, provider: sf-express, secrets: ['***'], "+
 		"settings: {items: {split: true}}}]"), "for the handler ledger.")
-	i.Expect(t, 1, "doctor --production", advised) // it no longer changes the body
+	wantAdvice(false) // it no longer changes the body
 }
 
 func TestRefusedSignatureOfPayPal(t *testing.T) {

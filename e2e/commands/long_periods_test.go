@@ -11,6 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
@@ -133,7 +134,8 @@ func TestDoctorFindsPartitionsThatWillUseUpTheLocks(t *testing.T) {
 func TestTheCommandThatKeepsOldMessagesIsAccepted(t *testing.T) {
 	t.Parallel()
 	w := worldWithLocks(t, "16")
-	i := w.Start(t)
+	// A leader could remove the old days between the two commands.
+	i := w.Start(t, func(cfg *gateway.Config) { cfg.Settings.Roles = []string{"ingest", "admin"} })
 	i.Expect(t, 0, "sources create shop --provider stripe --mock")
 	i.Expect(t, 0, "sources test shop")
 	w.Exec(t, `UPDATE source SET message_days = 0, outcome_days = 0, key_days = 0`)

@@ -167,7 +167,7 @@ type sourceFlags struct {
 	LookupKeys   []string `name:"lookup-key" aliases:"lookup-keys" sep:"none" placeholder:"TEMPLATE" xor:"lookup" help:"A value by which inboxd lookup finds the source's messages, such as {json:data.object.metadata.order_id}. Repeat the flag for several keys. They add to the sheet's keys, and replace the previous list."`
 	NoLookupKeys bool     `xor:"lookup" help:"Remove the source's own lookup keys."`
 
-	TenantKey *string `allowempty:"" placeholder:"TEMPLATE" help:"Where a message names its tenant, such as {header:X-Shopify-Shop-Domain}. A handler's --tenant-rate applies to each tenant. A new source gets its sheet's key. An empty value means none."`
+	TenantKey *string `allowempty:"" placeholder:"TEMPLATE" help:"Where a message names its tenant, such as {header:X-Shopify-Shop-Domain}. A handler's --tenant-rate applies to each tenant. A new source gets its sheet's key. An empty value removes it."`
 
 	IgnoreUnrouted []string `sep:"none" placeholder:"GLOB" xor:"unrouted" help:"Don't warn when no handler subscribes to messages of this type. Repeat the flag for several types. The list replaces the previous one."`
 	ReportUnrouted bool     `xor:"unrouted" help:"Clear the --ignore-unrouted list, so that all messages without a handler are reported again."`
