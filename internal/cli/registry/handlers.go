@@ -203,6 +203,9 @@ func (cmd *handlersCreate) Run(ctx context.Context, c *cli.IO, api *client.Clien
 			fmt.Fprintf(w, "\nSend a test alert: inboxd handlers ping %s\n", cmd.Name)
 			return
 		}
+		if created.Handler.Ordering == "key" {
+			fmt.Fprintln(w, "\nThe handler keeps order: it gets the events of one ordering key one at a time.")
+		}
 		fmt.Fprintf(w, "\nSigning secret (shown only once): %s\n", created.Secret)
 		if created.Handler.Pull != nil {
 			fmt.Fprintln(w, pullTokenHint(ctx, api, &cmd.APIFlags, cmd.Name))

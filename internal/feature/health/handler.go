@@ -181,6 +181,9 @@ func (v *Verdict) delays(h *inbox.Handler, m *HandlerFacts) {
 	case v.isBehind(h, m):
 		v.Cause = Behind
 		v.warn(tally.Trouble{Shared: true})
+	case v.keyIsBehind(h, m.BusyKey):
+		v.Cause = KeyBehind
+		v.warn(tally.Trouble{})
 	case m.count(inbox.Failed) > 0:
 		v.Cause = Retrying
 		v.raise(inbox.HealthDegraded)

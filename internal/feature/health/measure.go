@@ -105,6 +105,9 @@ func Measure(ctx context.Context, conn pg.Pool, within *inbox.Reach, v *inbox.Vi
 	if err := measureProgress(ctx, conn, within, v); err != nil {
 		return err
 	}
+	if err := measureBusyKeys(ctx, conn, within, v); err != nil {
+		return err
+	}
 
 	var (
 		d    tally.Discard

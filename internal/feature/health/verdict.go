@@ -33,6 +33,7 @@ const (
 	Paused // by an operator; also a disabled source
 	Stalled
 	Behind
+	KeyBehind   // an ordering key gets messages faster than the handler accepts them
 	TenantsWait // behind, at a handler with a tenant rate
 
 	NotTaken    // a source didn't take requests
