@@ -2,16 +2,17 @@ package api
 
 import (
 	"context"
+	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
 )
 
-// namedIn returns the settings without a fixed default that a NewHandler or a HandlerChange names.
+// namedIn returns the settings that a NewHandler or a HandlerChange names, of those that matter to the defaults.
 func namedIn(body any) defaults.Named {
 	given := fieldsOf(body)
 	named := defaults.Named{}
-	for _, setting := range defaults.HandlerSettings {
+	for _, setting := range slices.Concat(defaults.HandlerSettings, defaults.RetrySettings) {
 		named[setting] = !given[setting].IsZero()
 	}
 	return named
@@ -42,4 +43,57 @@ func strictOrderWarnings(before, h *inbox.Handler, in *HandlerChange) []string {
 	}
 	return []string{"The order is strict, so pass_rejected is off. To let later messages pass a rejected one, run: " +
 		"inboxd handlers change " + h.Name + " --pass-rejected --breaker-failures 10"}
+}
+
+// namedBreakerWarnings reports that a new handler's default order keeps rejections from opening the breaker that the
+// request names.
+func namedBreakerWarnings(h *inbox.Handler, in *NewHandler) []string {
+	passesByDefault := h.Ordering == inbox.OrderingKey && h.PassRejected && in.PassRejected == nil
+	if !passesByDefault || !namedIn(in).Breaker(h) {
+		return nil
+	}
+	return []string{"The handler " + h.Name + " keeps order and lets later messages pass a rejected one, so an answer " +
+		"such as 500 doesn't count for its breaker. To count it, and give up the order, run: " +
+		"inboxd handlers change " + h.Name + " --ordering none --pass-rejected=false"}
+}
+
+// defaultOrderWarnings reports that a change, such as of the sources, would give a new handler another order.
+func (s *server) defaultOrderWarnings(ctx context.Context, before, h *inbox.Handler, in *HandlerChange) []string {
+	mayMatter := !slices.Equal(before.Sources, h.Sources) || before.PullEvery != h.PullEvery || before.URL != h.URL
+	if !mayMatter || in.Ordering != nil {
+		return nil
+	}
+	sources, err := s.sourcesInReach(ctx)
+	if err != nil {
+		return nil // the handler is stored already, so its response must not fail
+	}
+
+	has := defaults.OrderOf(h)
+	wanted := defaults.DefaultOrder(s.cfg.Catalog, h, sources)
+	if wanted == has || wanted == defaults.DefaultOrder(s.cfg.Catalog, before, sources) {
+		return nil
+	}
+
+	advice := "To change it, run: "
+	if applying(ctx) != nil {
+		advice = "To change it, write these settings in its entry, or run: "
+	}
+	return []string{"The handler " + h.Name + " still " + orderTexts[has].state + ". A new handler like it " +
+		orderTexts[wanted].state + ", " + orderTexts[wanted].reason + ". " + advice +
+		"inboxd handlers change " + h.Name + " " + orderTexts[wanted].flags}
+}
+
+// orderTexts say what a handler with an order does, why a new one gets that order, and which flags set it.
+var orderTexts = map[defaults.Order]struct{ state, reason, flags string }{
+	defaults.Unordered: {
+		"keeps no order", "because an order could hold up its messages for no gain", "--ordering none",
+	},
+	defaults.Passing: {
+		"keeps an order in which a rejected message is passed", "so that an old event can't overwrite a newer state",
+		"--ordering key --when-parked skip --pass-rejected --pass-after " + defaults.PassAfter.String(),
+	},
+	defaults.Strict: {
+		"keeps a strict order", "because the service that writes to an outbox expects that",
+		"--ordering key --when-parked block --pass-rejected=false --breaker-failures 0",
+	},
 }

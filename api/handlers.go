@@ -114,6 +114,7 @@ func (s *server) createHandler(
 	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &inbox.Handler{}, h)...)
 	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&inbox.Handler{}, h))...)
 	shown.Warnings = append(shown.Warnings, s.passOn(s.sameURLWarnings(ctx, h))...)
+	shown.Warnings = append(shown.Warnings, s.passOn(namedBreakerWarnings(h, in))...)
 	summary, appWarnings := s.describeNewHandler(ctx, h)
 	shown.Warnings = append(shown.Warnings, appWarnings...)
 	return CreateHandler201JSONResponse{Handler: shown, Secret: secret, Summary: summary}, nil
@@ -219,6 +220,7 @@ func (s *server) ChangeHandler(
 	shown.Warnings = append(shown.Warnings, droppedCredentialsWarnings(before.Credentials, h.Credentials)...)
 	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&before, h))...)
 	shown.Warnings = append(shown.Warnings, strictOrderWarnings(&before, h, in)...)
+	shown.Warnings = append(shown.Warnings, s.passOn(s.defaultOrderWarnings(ctx, &before, h, in))...)
 	return ChangeHandler200JSONResponse(shown), nil
 }
 

@@ -36,8 +36,29 @@ var HandlerSettings = []string{
 	settingPassAfter, settingBreakerFailures,
 }
 
+// The settings whose meaning pass_rejected changes: it adds attempts, and keeps a rejection from opening the breaker.
+var (
+	scheduleSettings = []string{"max_retry_count", "backoff_base", "backoff_cap", "backoff_factor", "backoff_jitter"}
+	breakerDetails   = []string{"breaker_attempts", "breaker_pause"}
+
+	// RetrySettings have fixed defaults, but Handler must know whether they are named.
+	RetrySettings = slices.Concat(scheduleSettings, breakerDetails)
+)
+
 // Named has the settings that a request or a file names, by their names in the API.
 type Named map[string]bool
+
+func (n Named) oneOf(settings []string) bool {
+	return slices.ContainsFunc(settings, func(setting string) bool { return n[setting] })
+}
+
+// Breaker reports whether the user has asked for a breaker. h has the user's settings.
+func (n Named) Breaker(h *inbox.Handler) bool {
+	if n[settingBreakerFailures] {
+		return h.Breaker.Failures > 0
+	}
+	return n.oneOf(breakerDetails)
+}
 
 // fill sets the field of a setting, unless the user has named it.
 func fill[T any](named Named, setting string, field *T, value T) {
@@ -70,16 +91,21 @@ func Handler(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Sour
 	fill(named, settingKeepAnswers, &h.KeepAnswers, handlerkind.Of(h) == handlerkind.HTTP)
 
 	chosen := orderFor(catalog, h, sources, named)
-	namesBreaker := named[settingBreakerFailures] && h.Breaker.Failures > 0
-	if namesBreaker && chosen == noOrder && h.MaxConcurrency == 0 {
-		chosen.passRejected = false // there is nothing to pass, and the user's breaker would ignore a 500
+	namesRetries := named.oneOf(scheduleSettings) || named.Breaker(h)
+	retriesAsNamed := namesRetries && chosen == noOrder && h.MaxConcurrency == 0
+	if retriesAsNamed {
+		chosen.passRejected = false // there is nothing to pass, so the named settings can keep their meaning
 	}
 	fill(named, settingOrdering, &h.Ordering, chosen.ordering)
 	fill(named, settingWhenParked, &h.WhenParked, chosen.whenParked)
 	fill(named, settingPassRejected, &h.PassRejected, chosen.passRejected)
 	fill(named, settingPassAfter, &h.PassAfter, chosen.passAfter)
 
-	fill(named, settingBreakerFailures, &h.Breaker.Failures, breakerFor(h))
+	failures := breakerFor(h)
+	if retriesAsNamed && named.Breaker(h) && !h.Pull {
+		failures = breakerFailures // a named pause needs a breaker
+	}
+	fill(named, settingBreakerFailures, &h.Breaker.Failures, failures)
 }
 
 // KeepHandler gives h the stored handler's HandlerSettings, except those that a file names. h has the file's settings
@@ -146,6 +172,37 @@ var (
 	strictOrder  = order{inbox.OrderingKey, inbox.WhenParkedBlock, false, retries.Grace}
 )
 
+// Order is the kind of order that a handler keeps.
+type Order int
+
+// The kinds of order.
+const (
+	Unordered Order = iota
+	Passing         // later messages can pass one that is rejected or parked
+	Strict
+)
+
+// OrderOf returns the order that a handler keeps.
+func OrderOf(h *inbox.Handler) Order {
+	switch {
+	case h.Ordering != inbox.OrderingKey:
+		return Unordered
+	case h.PassRejected || h.WhenParked == inbox.WhenParkedSkip:
+		return Passing
+	}
+	return Strict
+}
+
+// DefaultOrder returns the order that a new handler with the sources and the target of h would get.
+func DefaultOrder(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) Order {
+	if isForAlerts(h) {
+		return Unordered
+	}
+	fresh := *h
+	Handler(catalog, &fresh, sources, nil)
+	return OrderOf(&fresh)
+}
+
 func orderFor(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source, named Named) order {
 	if named[settingOrdering] {
 		if h.Ordering == inbox.OrderingKey {
@@ -160,10 +217,15 @@ func orderFor(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Sou
 
 	found := keysOf(catalog, h, sources)
 	asksToBlock := named[settingWhenParked] && h.WhenParked == inbox.WhenParkedBlock
+	refusesPassing := named[settingPassRejected] && !h.PassRejected
 	switch {
 	case found.tooWide:
 		return noOrder // the order is the handler's, so it would apply to that source too
-	case found.outbox, found.fitting && asksToBlock:
+	case found.outbox:
+		return strictOrder
+	case refusesPassing:
+		return noOrder // a rejected webhook would block its key for a day, which nobody has asked for
+	case found.fitting && asksToBlock:
 		return strictOrder
 	case found.fitting:
 		return passingOrder
