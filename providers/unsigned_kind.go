@@ -9,11 +9,11 @@ import (
 // This file accepts a kind of request that the vendor never signs. Only the source's secret URL vouches for such a
 // request, so its sender can choose nothing that a signed message has: no id, no type, no key and no time.
 
-// unverifiedPrefix begins the id and the type of such a message. It is stored, so it must never change.
-const unverifiedPrefix = "unverified."
+// UnverifiedPrefix begins the id and the type of such a message. It is stored, so it must never change.
+const UnverifiedPrefix = "unverified."
 
 // IsUnverified reports whether only the secret URL vouches for the message with this id; see also_unsigned.
-func IsUnverified(messageID string) bool { return strings.HasPrefix(messageID, unverifiedPrefix) }
+func IsUnverified(messageID string) bool { return strings.HasPrefix(messageID, UnverifiedPrefix) }
 
 // unsignedKindSpec is the key also_unsigned with conditions.
 type unsignedKindSpec struct {
@@ -79,14 +79,14 @@ func (v *Verifier) unverified(c *requestState, refusedFor Reason) (_ Item, ok bo
 	}
 
 	name, _ := v.unsignedKind.messageType(c)
-	messageType := unverifiedPrefix + name
+	messageType := UnverifiedPrefix + name
 	if name == "" || !usable(messageType) {
 		return Item{}, false
 	}
 
 	// The id is random, so that no request can make a later one a duplicate. Such notices also repeat their bodies.
 	item := Item{
-		MessageID: unverifiedPrefix + rand.Text(), Derived: true, MessageType: messageType, Body: c.req.Body, Secret: -1,
+		MessageID: UnverifiedPrefix + rand.Text(), Derived: true, MessageType: messageType, Body: c.req.Body, Secret: -1,
 	}
 	if in := v.spec.signature.in; in.kind == inHeader {
 		item.TokenHeader = in.name // an app must not take it for a signature that inboxd has checked

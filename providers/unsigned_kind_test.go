@@ -54,6 +54,7 @@ func TestUnsignedKind(t *testing.T) {
 		"no query":                {"mercadopago", "", ipnBody, refused},
 
 		"a notification code":      {"pagbank", "", pagBankForm, "unverified.transaction"},
+		"a trailing newline":       {"pagbank", "", pagBankForm + "\r\n", "unverified.transaction"},
 		"an order's status":        {"pagbank", "", "notificationType=PAID&notificationCode=1", "unverified.PAID"},
 		"an order":                 {"pagbank", "", `{"id":"ORDE_1","charges":[{"status":"PAID"}]}`, refused},
 		"an order around the form": {"pagbank", "", `{"status":"PAID","x":"&` + pagBankForm + `&"}`, refused},

@@ -320,6 +320,10 @@ func TestSourceStats(t *testing.T) {
 	if s := check(0, 0, true); !s.LastAccepted.IsZero() || s.Quiet < 24*time.Hour {
 		t.Errorf("a source that was never heard is %+v", s)
 	}
+	f.MustInsert(t, f.NewMessage("unverified.1"))
+	if s := check(0, 0, true); !s.LastAccepted.IsZero() {
+		t.Errorf("an unsigned notice counts as accepted, and so hides a wrong secret: %+v", s)
+	}
 	f.MustInsert(t, f.NewMessage("one"))
 	if s := check(0, 0, false); s.LastAccepted.IsZero() || s.Quiet > time.Minute {
 		t.Errorf("a source whose message wasn't counted is %+v", s)

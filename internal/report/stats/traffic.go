@@ -10,6 +10,7 @@ import (
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/feature/health"
+	"github.com/inboxd/inboxd/providers"
 )
 
 const (
@@ -65,7 +66,7 @@ SET accepted = excluded.accepted + CASE WHEN t.minute = excluded.minute THEN t.a
 
 	// readTraffic reads the messages only for a source whose counts say that it is silent or never accepted a request. An
 	// instance that was killed may not have saved its last counts. Unreadable queue messages don't count as refused,
-	// and a fetched message doesn't count as accepted: the webhook may still be broken.
+	// and neither a fetched message nor an unsigned notice counts as accepted: the webhook may still be broken.
 	readTraffic = `
 SELECT s.id, s.name, coalesce(t.accepted, 0), coalesce(t.refused, 0), greatest(t.accepted_at, m.received_at),
        now() - greatest(least(greatest(t.accepted_at, m.received_at, s.created_at), now()), 'epoch'), s.silent_after,
@@ -88,7 +89,9 @@ CROSS JOIN LATERAL (
     FROM source_traffic WHERE source_id = s.id
 ) AS t
 LEFT JOIN LATERAL (
-    SELECT CASE WHEN NOT ` + pg.IsFetched + ` THEN received_at END AS received_at FROM inbox_message
+    SELECT CASE WHEN NOT ` + pg.IsFetched + ` AND NOT starts_with(message_id, @unverified)
+                THEN received_at END AS received_at
+    FROM inbox_message
     WHERE source_id = s.id AND received_at <= now()
       AND (t.accepted_at IS NULL OR s.silent_after > '0' AND t.accepted_at < now() - s.silent_after)
     ORDER BY id DESC LIMIT 1
@@ -176,7 +179,7 @@ func (db *DB) History(ctx context.Context, f inbox.HistoryFilter) ([]inbox.Histo
 func (db *DB) SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.SourceStats, error) {
 	args := pg.WithReach(within, pgx.StrictNamedArgs{
 		"window": inbox.TrafficWindow, "different": inbox.DifferentBody, "run": inbox.RefusedRun,
-		"disabled": inbox.SourceDisabled,
+		"disabled": inbox.SourceDisabled, "unverified": providers.UnverifiedPrefix,
 	})
 	delete(args, "handlers")
 	rows, _ := db.pool.Query(ctx, readTraffic, pg.Planned, args)
