@@ -13,6 +13,7 @@
 //	header:Stripe-Signature         a header
 //	header:svix-id|webhook-id       the first of these headers that the request has
 //	headers:X-Sig-                  every header with this prefix; only for signatures
+//	headers_except:Date|X-B3-*      a hash of all headers that match none of these globs; only in a list under apart
 //	headers_listed:h                the values of the headers that the pair h lists, joined by dots; only in signed
 //	query:token                     a query parameter
 //	form:sign                       a field of a URL-encoded or multipart body
@@ -70,6 +71,7 @@
 //	not_among   a list
 //	matches     a regular expression for the whole text
 //	without     a text that the value must not contain
+//	outside     a template whose text must not contain the value, in any case and without the value's quotes
 //	present     true or false; white space counts as absent
 //
 // With the key when, a list of conditions, the condition applies only to requests that meet those.
@@ -135,6 +137,8 @@
 //	                  connect and doctor warn of them. With types (globs), doctor does so only after one has arrived
 //	advice            what an unchanged app may need, with the command for it. connect prints these texts, with the
 //	                  names in place of $source and $handler
+//	caveats           like advice, but for every app, such as repeats that inboxd can't recognise. Each new handler
+//	                  shows them
 //	setup               url_as       how the app gives the vendor its URL, such as "each order's notifyUrl". connect
 //	                                 and the provider's page then say so
 //	                    or_dashboard true if the URL can also be entered at the vendor

@@ -164,7 +164,7 @@ func (r *reader) ids(to *[]template) func(node) {
 func (r *reader) apart(to *template) func(node) {
 	return func(n node) {
 		if n.kind == kindList {
-			r.fields(to, append(slices.Clone(fieldPlaces), ofSHA256))(n)
+			r.fields(to, append(slices.Clone(fieldPlaces), ofSHA256, allHeaders))(n)
 			return
 		}
 		r.template(to, identityPlaces)(n)

@@ -19,6 +19,7 @@ type placeKind string
 const (
 	inHeader   placeKind = "header"
 	inHeaders  placeKind = "headers" // every header whose name has this prefix
+	allHeaders placeKind = "headers_except"
 	inQuery    placeKind = "query"
 	inForm     placeKind = "form"
 	formSorted placeKind = "form_sorted"
@@ -231,6 +232,9 @@ func (p place) compile(b *compiler) textReader {
 	switch p.kind {
 	case inHeader:
 		return func(c *requestState) (string, bool) { return c.only(p.lines(c)) }
+	case allHeaders:
+		except := strings.Split(strings.ToLower(p.name), "|")
+		return func(c *requestState) (string, bool) { return hashHeaders(c.req.Header, except), true }
 	case inQuery:
 		return func(c *requestState) (string, bool) { return c.parameter(p.name) }
 	case inForm:

@@ -13,6 +13,7 @@ type requirement struct {
 	value   template
 	or      []template // fallbacks for value; the first that has a value is used
 	equals  template
+	outside template // a text in which the value must not occur
 	without string
 	matches *regexp.Regexp
 	among   []string // allowed texts
@@ -33,6 +34,7 @@ func (r *reader) requirements(to *[]requirement) func(node) {
 				"when":      r.requirements(&req.when),
 				"value":     r.value(req),
 				"equals":    r.template(&req.equals, requiredPlaces),
+				"outside":   r.template(&req.outside, requiredPlaces),
 				"without":   r.text(&req.without),
 				"matches":   r.pattern(&req.matches),
 				"present":   r.word(&req.present, "true", "false"),
@@ -48,14 +50,14 @@ func (r *reader) requirements(to *[]requirement) func(node) {
 			conditions := 0
 			for _, set := range []bool{
 				req.equals != nil, req.without != "", req.matches != nil, req.present != "",
-				req.among != nil, req.amongOf != nil, req.apart != nil,
+				req.among != nil, req.amongOf != nil, req.apart != nil, req.outside != nil,
 			} {
 				if set {
 					conditions++
 				}
 			}
 			if req.value == nil || conditions != 1 {
-				r.fail(element, "needs value, and one of equals, among, not_among, matches, without, present")
+				r.fail(element, "needs value, and one of equals, among, not_among, matches, without, present, outside")
 			}
 		}
 	}
@@ -82,6 +84,8 @@ func (r requirement) String() string {
 	switch {
 	case r.equals != nil:
 		return value + " is " + r.equals.String()
+	case r.outside != nil:
+		return value + " is not in " + r.outside.String()
 	case r.matches != nil:
 		return value + " matches " + strings.TrimSuffix(strings.TrimPrefix(r.matches.String(), `\A(?:`), `)\z`)
 	case r.present == "true":
@@ -155,6 +159,13 @@ func (r *requirement) compileCheck(b *compiler) func(*requestState) bool {
 			b, too := equals(c)
 			return ok && too && constantTimeEqual(a, b)
 		}
+	case r.outside != nil:
+		outside := r.outside.compile(b)
+		return func(c *requestState) bool {
+			part, hasPart := value(c)
+			whole, hasWhole := outside(c)
+			return hasPart && hasWhole && !mentions(whole, part)
+		}
 	case r.matches != nil:
 		return is(r.matches.MatchString)
 	case r.present == "true":
@@ -180,6 +191,11 @@ func (r *requirement) compileCheck(b *compiler) func(*requestState) bool {
 		return is(func(text string) bool { return !slices.Contains(r.apart, text) })
 	}
 	return is(func(text string) bool { return !strings.Contains(text, r.without) })
+}
+
+// mentions reports whether the text contains the value in any case. It ignores quotes around the value.
+func mentions(text, value string) bool {
+	return strings.Contains(strings.ToLower(text), strings.ToLower(strings.Trim(value, `"`)))
 }
 
 // constantTimeEqual compares in constant time, because one of the texts may be a secret.
@@ -210,7 +226,7 @@ func placesOf(conditions []requirement) []place {
 	var places []place
 	for _, r := range conditions {
 		places = append(places, placesOf(r.when)...)
-		for _, t := range append([]template{r.value, r.equals}, r.or...) {
+		for _, t := range append([]template{r.value, r.equals, r.outside}, r.or...) {
 			places = append(places, t.places()...)
 		}
 	}
