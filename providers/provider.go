@@ -58,6 +58,8 @@ type Variant struct {
 	DecisionTypes []string `json:"decision_types,omitempty"`
 	// Advice is what inboxd connect prints. $source and $handler stand for the names.
 	Advice []string `json:"advice,omitempty"`
+	// Caveats are the part of Advice that concerns every app, and not only one that was written for the provider.
+	Caveats []string `json:"caveats,omitempty"`
 	// URLWithout lists the words that the vendor refuses in a URL.
 	URLWithout []string `json:"url_without,omitempty"`
 }
@@ -124,7 +126,8 @@ func (c *Catalog) Provider(name string) (*Provider, bool) {
 			Warnings: spec.allWarnings(), ReplacedBy: spec.replacedBy, AsProvider: spec.resignScheme().String(),
 			TenantKey: spec.tenantKey, Objects: spec.describeObjects(), ParentKey: alternatives(identity.parentKey),
 			Decisions: spec.decisions, DecisionTypes: spec.decisionTypes,
-			Advice:     slices.Concat(spec.advice), // nil if a variant has emptied it, as after a round trip through JSON
+			Advice:     slices.Concat(spec.advice, spec.caveats),
+			Caveats:    slices.Concat(spec.caveats), // nil if a variant has emptied it, as after a round trip through JSON
 			URLWithout: spec.urlWithout,
 		}
 		v.Alters = s.alteredKeys(&spec)

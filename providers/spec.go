@@ -61,6 +61,7 @@ type spec struct {
 	decisions     string   // the requests whose answer the vendor acts on
 	decisionTypes []string // their types, if few accounts get them
 	advice        []string
+	caveats       []string
 	urlWithout    []string // words that the vendor refuses in a URL
 	setup         sheetsetup.Facts
 }
@@ -121,6 +122,7 @@ func (s *spec) members(r *reader) map[string]func(node) {
 		r.object(n, map[string]func(node){"about": r.text(&s.decisions), "types": r.texts(&s.decisionTypes)})
 	}
 	members["advice"] = r.texts(&s.advice)
+	members["caveats"] = r.texts(&s.caveats)
 	members["url_without"] = r.texts(&s.urlWithout)
 	members["setup"] = r.setup(&s.setup)
 	members["unsigned_places"] = r.placeNames(&s.unsignedPlaces, declarablePlaces)

@@ -14,7 +14,7 @@ variants:
   original: {}
   every-stop:
     replaces: original
-    advice: ["TRACKING_STOPPED has no id, so your app also gets each retry that 17TRACK sends of it."]
+    caveats: ["TRACKING_STOPPED has no id, so your app also gets each retry that 17TRACK sends of it."]
     message_id:
       # A parcel that is tracked again can stop again, with the same body.
       - {text: "{fresh}", when: [{value: "{json:event}", equals: TRACKING_STOPPED}]}

@@ -38,7 +38,7 @@ variants:
     biz_key: {from: "{json:resource_id}/{json:event_type}/{json:label.status}"}
   every-change:
     replaces: by-body
-    advice:
+    caveats:
       - >-
         Your app also gets each retry that Easyship sends of a tracking status, a warehouse state, a cancellation or a
         failed label. These events have no id, and a new one can have the same body.

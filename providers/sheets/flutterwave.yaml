@@ -82,7 +82,7 @@ variants:
     lookup_keys: ["{json:data.reference}", "{json:data.id}"]
   v3-every-event:
     replaces: v3-by-payment
-    advice: ["subscription.cancelled has no id, so your app also gets each retry that Flutterwave sends of it."]
+    caveats: ["subscription.cancelled has no id, so your app also gets each retry that Flutterwave sends of it."]
     message_id:
       # A customer's second cancellation of a plan has the same body as the first.
       - {text: "{fresh}", when: [{value: "{json:event}", equals: subscription.cancelled}]}

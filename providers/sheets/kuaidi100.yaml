@@ -55,14 +55,14 @@ variants:
       body: param=$payload
   salt-every-abort:
     replaces: salt
-    advice: ["The status abort has no id, so your app also gets each retry that Kuaidi100 sends of it."]
+    caveats: ["The status abort has no id, so your app also gets each retry that Kuaidi100 sends of it."]
     message_id:
       # A parcel that is subscribed to again can be aborted again, with the same text.
       - {text: "{fresh}", when: [{value: "{payload:status}", equals: abort}]}
       - body:{sha256:form:param}
   url-token-every-abort:
     replaces: url-token
-    advice: ["The status abort has no id, so your app also gets each retry that Kuaidi100 sends of it."]
+    caveats: ["The status abort has no id, so your app also gets each retry that Kuaidi100 sends of it."]
     message_id:
       - {text: "{fresh}", when: [{value: "{payload:status}", equals: abort}]}
       - body:{sha256:form:param}

@@ -70,7 +70,7 @@ variants:
       body: |-
         {"resource": "event", "id": "event_$id", "type": "$type", "entityId": "hook_inboxd", "createdAt": "$time", "_links": {}}
     lookup_keys: ["{json:entityId}"]
-    advice:
+    caveats:
       - >-
         Requests to a payment's webhookUrl aren't signed, and would get 401. If your app gets those, enter a long random
         token with: inboxd sources change $source --variant classic-token --secret-file -
@@ -80,7 +80,7 @@ variants:
       - text: "{json:_embedded.entity.paymentId}"
         when: [{value: "{json:_embedded.entity.resource}", among: [capture, refund, chargeback]}]
   classic-token:
-    advice: ["A request has no id, so your app also gets each retry that Mollie sends."]
+    caveats: ["A request has no id, so your app also gets each retry that Mollie sends."]
     setup: {url_as: each payment's webhookUrl, keep_query: [key]}
     secrets:
       url_token: a long random token that you choose and append to each webhookUrl as ?token=…
@@ -90,7 +90,7 @@ variants:
     # No payment has this id.
     ping: {content_type: application/x-www-form-urlencoded, body: id=tr_inboxdping}
   classic:
-    advice: ["A request has no id, so your app also gets each retry that Mollie sends."]
+    caveats: ["A request has no id, so your app also gets each retry that Mollie sends."]
     setup: {url_as: each payment's webhookUrl, keep_query: [key]}
     signature:
       scheme: none

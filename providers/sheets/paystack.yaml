@@ -68,7 +68,7 @@ variants:
       unit: date
   every-refund:
     replaces: by-resource
-    advice: ["A refund's events may have no id, so your app also gets each retry that Paystack sends of those."]
+    caveats: ["A refund's events may have no id, so your app also gets each retry that Paystack sends of those."]
     message_id:
       - text: "{json:event}:{json:data.id}"
         when: [{value: "{json:event}", matches: 'charge\.success|transfer\..*'}]

@@ -87,7 +87,7 @@ variants:
         <subscription><uuid>$id</uuid><state>active</state><activated_at type="datetime">$time</activated_at></subscription></$type>
   xml-keys:
     replaces: xml
-    advice:
+    caveats:
       - >-
         If a notification lacks the header Recurly-Notification-Id, your app also gets each retry that Recurly sends,
         because a new event can have the same body.

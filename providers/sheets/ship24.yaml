@@ -49,7 +49,7 @@ variants:
 default: by-tracker
 unnamed: one-type
 
-advice:
+caveats:
   - >-
     If grouping is on at Ship24, requests with several parcels aren't ordered unless the source has the settings
     {"items": {"split": true}}.

@@ -266,7 +266,8 @@ variants:
       - {text: "{json:query_variables.refundId}", when: [{value: "{json:topic}", equals: Refund}]}
       - {text: "{json:query_variables.returnId}", when: [{value: "{json:topic}", equals: Return}]}
     body_limit: 5242880
-    advice:
+    advice: []
+    caveats:
       - >-
         An Event is ordered only if its query_variables name its object, so give each subscription a query. For the
         topics that are ordered, see: inboxd providers show shopify

@@ -25,10 +25,10 @@ facts:
 variants:
   credential:
     setup: {url_as: each subscription's destination}
-    advice:
+    caveats:
       - >-
         This source is for version 1 of UPS's API, and refuses all requests of version 2, whose URL is entered in UPS's
-        portal. For version 2, connect another source with --name NAME --variant bearer-updates.
+        portal. For version 2, add another source with --variant bearer-updates.
     secrets:
       secret: the credential that you gave UPS with the subscription
     signature:

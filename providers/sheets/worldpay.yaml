@@ -104,7 +104,7 @@ variants:
     lookup_keys: ["{payload:paymentService.notify.orderStatusEvent@orderCode}"]
   wpg-every-amount:
     replaces: wpg
-    advice: ["Captures and refunds have no id, so your app also gets each retry that Worldpay sends of those."]
+    caveats: ["Captures and refunds have no id, so your app also gets each retry that Worldpay sends of those."]
     message_id:
       # Two partial captures or refunds of one day can have the same body.
       - text: "{fresh}"

@@ -11,16 +11,18 @@ import (
 
 // This file has the warnings about a new handler.
 
-// Warnings returns those of connect's warnings that are about the app, if the handler has as_provider.
+// Warnings returns the sheets' caveats. With as_provider, it returns all of connect's warnings about the app.
 func (s Subscription) Warnings(h *inbox.Handler) (warnings []string) {
-	if !h.AsProvider {
-		return nil
-	}
 	for _, source := range slices.Sorted(maps.Keys(s)) {
 		if s[source] == nil {
 			continue
 		}
-		for _, warning := range s[source].appWarnings(source, h.Name) {
+
+		found := withNames(s[source].Variant.Caveats, source, h.Name)
+		if h.AsProvider {
+			found = s[source].appWarnings(source, h.Name)
+		}
+		for _, warning := range found {
 			isSettled := h.SignedURL != "" && warning == signedURLWarning(h.Name)
 			if !isSettled && !slices.Contains(warnings, warning) {
 				warnings = append(warnings, warning)

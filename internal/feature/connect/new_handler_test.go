@@ -1,11 +1,31 @@
 package connect_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 )
+
+// A sheet's advice for an unchanged app needs as_provider, but its caveats concern every handler.
+func TestWarningsOfAPlainHandler(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ provider, variant, want string }{
+		{"ship24", "", "several parcels aren't ordered"},
+		{"paystack", "", "also gets each retry"},
+		{"mollie", "", "inboxd sources change shop --variant classic-token"},
+		{"shopify", "events-by-object", "give each subscription a query"},
+		{"shopify", "", ""},
+		{"paddle", "", ""},
+	} {
+		subscription := connect.Subscription{"shop": planOf(t, test.provider, test.variant)}
+		got := strings.Join(subscription.Warnings(&inbox.Handler{Name: "app"}), "\n")
+		if !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+			t.Errorf("%s %s: Warnings = %q, want %q", test.provider, test.variant, got, test.want)
+		}
+	}
+}
 
 func TestSameURLWarnings(t *testing.T) {
 	t.Parallel()

@@ -37,11 +37,16 @@ func (p *Plan) appWarnings(source, handler string) (warnings []string) {
 	if p.scheme.Kind == resign.SharedSecret && p.scheme.SignsURL {
 		warnings = append(warnings, signedURLWarning(handler))
 	}
+	return append(warnings, withNames(p.Variant.Advice, source, handler)...)
+}
+
+// withNames puts the names into a sheet's texts.
+func withNames(texts []string, source, handler string) (named []string) {
 	names := strings.NewReplacer("$source", source, "$handler", handler)
-	for _, advice := range p.Variant.Advice {
-		warnings = append(warnings, names.Replace(advice))
+	for _, text := range texts {
+		named = append(named, names.Replace(text))
 	}
-	return warnings
+	return named
 }
 
 func signedURLWarning(handler string) string {
