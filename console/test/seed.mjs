@@ -16,7 +16,13 @@ export async function seed(t, inboxd, { messages = 12 } = {}) {
     await inboxd.call('POST', '/sources', { name, provider: 'stripe', secrets: ['whsec_' + name.padEnd(24, 'k')] })
   }
   const sources = ['shop']
-  const quick = { max_retry_count: 1, backoff_base: '10ms', backoff_cap: '20ms' }
+  const quick = {
+    ordering: 'none',
+    pass_rejected: false,
+    max_retry_count: 1,
+    backoff_base: '10ms',
+    backoff_cap: '20ms'
+  }
   await inboxd.call('POST', '/handlers', { name: 'books', url: books.url, sources })
   await inboxd.call('POST', '/handlers', { name: 'stock', url: stock.url, sources, ...quick })
   await inboxd.call('POST', '/handlers', { name: 'mail', url: books.url + 'mail', sources })
