@@ -458,6 +458,13 @@ func (s *server) checkConfig(ctx context.Context, before, source *inbox.Source) 
 		}
 		return nil
 	}
+
+	areEnteredLater := slices.Contains(source.Secrets, storedSecret)
+	if before == nil && !areEnteredLater {
+		if err := connect.CheckSecrets(s.cfg.Catalog, source); err != nil {
+			return orInvalid(err)
+		}
+	}
 	return orInvalid(connect.CheckConfig(s.cfg.Catalog, before, source))
 }
 

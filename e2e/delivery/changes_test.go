@@ -175,7 +175,7 @@ func TestChangesNameWhatTheyAffect(t *testing.T) {
 		{"sources change shop" + secret("one"), backlog, "signed with the source's current secret"},
 		{"sources secrets rotate shop --overlap 0s" + secret("two"), backlog, "the source's current secret"},
 		{`sources change shop --settings {"ordering_key":"{json:id}"}`, backlog, "keep their ordering keys"},
-		{"sources change shop --tenant-key {json:account}", backlog, "keep their ordering keys"},
+		{"sources change shop --tenant-key {json:context}", backlog, "keep their ordering keys"},
 		{"sources change shop --variant v1", backlog, "former provider or variant"},
 		{"sources change shop --message-days 7", "3 messages beyond", "--message-days 0 --outcome-days 0 --key-days 0"},
 		{"handlers change app --type invoice.paid", backlog, "select only new messages"},

@@ -23,14 +23,8 @@ func ExpandConfig(catalog *providers.Catalog, source *inbox.Source) {
 }
 
 // CheckConfig returns an *inbox.InvalidError for a config that no request can match, unless the source had it before.
-// A mock passes, because its events repeat its config. before is nil for a new source, which must also have the secret
-// that its order needs. The catalog may be nil.
+// A mock passes, because its events repeat its config. before is nil for a new source. The catalog may be nil.
 func CheckConfig(catalog *providers.Catalog, before, source *inbox.Source) error {
-	if name := missingSecret(catalog, source); before == nil && name != "" {
-		detail := fmt.Sprintf("lack %s, without which events can't be ordered; enter it as %s=KEY", name, name)
-		return &inbox.InvalidError{Field: "secrets", Detail: detail}
-	}
-
 	for _, c := range configChoices(catalog, source) {
 		canMatch := len(c.Given) == 0 || c.Unknown() < len(c.Given) || mocksecret.All(source.Secrets)
 		isStored := slices.ContainsFunc(configChoices(catalog, before), func(stored sheetsetup.Choice) bool {
@@ -42,6 +36,16 @@ func CheckConfig(catalog *providers.Catalog, before, source *inbox.Source) error
 		}
 	}
 	return nil
+}
+
+// CheckSecrets returns an *inbox.InvalidError if a new source lacks a secret that its order needs.
+func CheckSecrets(catalog *providers.Catalog, source *inbox.Source) error {
+	name := missingSecret(catalog, source)
+	if name == "" {
+		return nil
+	}
+	detail := fmt.Sprintf("lack %s, without which events can't be ordered; enter it as %s=KEY", name, name)
+	return &inbox.InvalidError{Field: "secrets", Detail: detail}
 }
 
 // missingSecret returns the name of the second secret that the source's order needs, if it certainly lacks it.
