@@ -26,7 +26,7 @@ type Source struct {
 	// created, and false for the sources of earlier releases.
 	QueryInID bool
 
-	// SafeDefaults means that the source was created with the defaults of 0.5.0 or later. It never changes.
+	// SafeDefaults means that the source got the defaults of 0.5.0 or later, and no earlier release has reset them.
 	SafeDefaults bool
 
 	// KeepPath accepts a further path after the name and the path token, and stores it; see Headers.Path.

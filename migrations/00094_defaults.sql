@@ -54,3 +54,40 @@ CREATE TRIGGER hide_for_new_split AFTER INSERT ON source
     FOR EACH ROW WHEN (NEW.splits) EXECUTE FUNCTION hide_subscribers();
 CREATE TRIGGER hide_for_changed_split AFTER UPDATE ON source
     FOR EACH ROW WHEN (NEW.splits AND NOT OLD.splits) EXECUTE FUNCTION hide_subscribers();
+
+-- An earlier release resets each setting that a file omits. The row then counts as old, so that doctor reports it.
+-- +goose StatementBegin
+CREATE FUNCTION mark_old_defaults() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    IF current_setting('inboxd.applying', true) = 'on'
+        AND current_setting('inboxd.keeps_defaults', true) IS DISTINCT FROM 'on' THEN
+        NEW.safe_defaults := false;
+    END IF;
+    RETURN NEW;
+END
+$$;
+-- +goose StatementEnd
+
+CREATE TRIGGER mark_old_defaults BEFORE UPDATE ON source FOR EACH ROW
+    WHEN ((OLD.variant, OLD.tenant_key, OLD.settings) <> (NEW.variant, NEW.tenant_key, NEW.settings))
+    EXECUTE FUNCTION mark_old_defaults();
+CREATE TRIGGER mark_old_defaults BEFORE UPDATE ON handler FOR EACH ROW
+    WHEN ((OLD.ordering, OLD.pass_rejected, OLD.pass_after, OLD.breaker_failures, OLD.keep_answers, OLD.check_answer)
+       <> (NEW.ordering, NEW.pass_rejected, NEW.pass_after, NEW.breaker_failures, NEW.keep_answers, NEW.check_answer))
+    EXECUTE FUNCTION mark_old_defaults();
+
+-- An earlier release stores messages without the sheets' lookup keys, so its report makes a later leader index them
+-- again. The report doesn't wait for a locked source, because the next one catches up.
+-- +goose StatementBegin
+CREATE FUNCTION forget_sheet_keys() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    UPDATE source SET indexed_sheet_keys = '{}'
+    WHERE id IN (SELECT id FROM source WHERE indexed_sheet_keys <> '{}' AND deleted_at IS NULL
+                 FOR NO KEY UPDATE SKIP LOCKED);
+    RETURN NULL;
+END
+$$;
+-- +goose StatementEnd
+
+CREATE TRIGGER forget_sheet_keys AFTER INSERT OR UPDATE ON instance
+    FOR EACH ROW WHEN (NOT NEW.state @> '{"sheet_keys": true}') EXECUTE FUNCTION forget_sheet_keys();

@@ -78,8 +78,8 @@ func (x *Indexer) Turn(ctx context.Context) (advanced bool, err error) {
 // followSheets starts the indexing of each source whose sheet has other keys than its stored messages were indexed by.
 // That covers a new release, an edited sheet, and a change of the source's provider or variant.
 //
-// An instance of 0.4.7 stores messages without those keys. While one runs, the indexing starts without being noted, so
-// that it starts again when that instance has gone.
+// An instance of 0.4.7 stores messages without those keys, so the trigger forget_sheet_keys clears the noted keys when
+// one reports. While it runs, the indexing starts without being noted, so that it starts again when it has gone.
 func (x *Indexer) followSheets(ctx context.Context) error {
 	hasOlder := sync.OnceValues(func() (bool, error) { return x.DB.hasOlderInstance(ctx) })
 	for _, source := range x.Snapshot().Sources {

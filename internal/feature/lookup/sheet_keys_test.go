@@ -52,6 +52,18 @@ func TestSheetKeysApplyToEverySource(t *testing.T) {
 	f.index(t)
 	f.want(t, "7", "beside new before")
 	f.want(t, "EZ7000", "beside new before")
+
+	// No newer instance sees the one that runs during a rollback.
+	f.Exec(t, `INSERT INTO instance VALUES ('older', now(), '{}')`)
+	f.storeBody(t, "rollback", tracker, false)
+	f.Exec(t, `DELETE FROM instance`)
+	last = f.index(t)
+	f.want(t, "EZ7000", "rollback beside new before")
+
+	f.Exec(t, `INSERT INTO instance VALUES ('newer', now(), '{"sheet_keys": true}')`)
+	if again := f.index(t); again != last {
+		t.Errorf("the report of a newer instance has started the indexing again: %+v", again)
+	}
 }
 
 func TestMessagesOfAReplacedVariantStayIndexed(t *testing.T) {
