@@ -117,9 +117,14 @@ func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missi
 		missing = append(missing, old...)
 	}
 	for _, h := range handlers {
-		if changeable(h) {
-			missing = append(missing, connect.OldHandler(s.cfg.Catalog, h, sources, accepted)...)
+		if !changeable(h) {
+			continue
 		}
+		old, err := s.cfg.Safeguards.OldHandler(ctx, s.cfg.Catalog, h, sources, accepted)
+		if err != nil {
+			return nil, err
+		}
+		missing = append(missing, old...)
 	}
 	return missing, nil
 }

@@ -202,3 +202,19 @@ func TestAnOldSourceThatAnybodyCanFeed(t *testing.T) {
 		t.Errorf("after --reopen, doctor reports %q", names)
 	}
 }
+
+// A delivery from before the change is in no lane, so later events would overtake it.
+func TestOrderIsSafeOnlyWithoutABacklog(t *testing.T) {
+	t.Parallel()
+	w := rig.NewWorld(t)
+	i := w.Start(t)
+	storeAsOld(t, w, i, "sources create shop --provider stripe --mock",
+		"handlers create books --source shop --to "+rig.NewDownstream(t, nil).URL+oldSettings,
+		"handlers pause books", "send shop")
+
+	f := oldDefaults(safeguards(t, i), "handler books")
+	rig.WantTexts(t, "the finding", f.Effect, "--ordering key", "only when the handler has no unfinished deliveries")
+	if strings.Contains(f.Commands[0], "--ordering") {
+		t.Errorf("during a backlog, the safe command is %s", f.Commands[0])
+	}
+}

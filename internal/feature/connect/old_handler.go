@@ -1,26 +1,45 @@
 package connect
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/providers"
 )
 
+const findUnfinished = `
+SELECT EXISTS (SELECT FROM (SELECT $1::bigint) AS h (id) CROSS JOIN LATERAL ` + pg.UnfinishedOfH + ` AS d)`
+
 // OldHandler returns the finding about a handler from before 0.5.0, if it lacks some of today's defaults.
-func OldHandler(catalog *providers.Catalog, h *inbox.Handler, all []*inbox.Source, accepted Acceptances) []Missing {
+func (s *Safeguards) OldHandler(
+	ctx context.Context, catalog *providers.Catalog, h *inbox.Handler, all []*inbox.Source, accepted Acceptances,
+) ([]Missing, error) {
 	if h.SafeDefaults {
-		return nil
+		return nil, nil
 	}
 	sources := slices.DeleteFunc(slices.Clone(all), func(s *inbox.Source) bool { return !h.SubscribesTo(s.Name) })
 	differences := slices.Concat(orderDifferences(catalog, h, sources), otherDifferences(catalog, h, sources))
 	if len(differences) == 0 {
-		return nil
+		return nil, nil
 	}
+
+	if i := slices.IndexFunc(differences, func(d difference) bool { return d.setting == "ordering" }); i >= 0 {
+		var hasUnfinished bool
+		if err := s.Pool.QueryRow(ctx, findUnfinished, pg.Planned, h.ID).Scan(&hasUnfinished); err != nil {
+			return nil, fmt.Errorf("look for unfinished deliveries of %s: %w", h.Name, pg.MapError(err))
+		}
+		if hasUnfinished {
+			differences[i].onlyWhen = append(differences[i].onlyWhen,
+				"the handler has no unfinished deliveries, because new events could overtake those")
+		}
+	}
+
 	old := oldObject{inbox.KindHandler, h.Name, Subject{Handler: h.ID}}
-	return []Missing{old.finding(differences, accepted)}
+	return []Missing{old.finding(differences, accepted)}, nil
 }
 
 // asNew returns a copy of a handler with the defaults that it would get today, except the named ones.
