@@ -180,7 +180,9 @@ type applier struct {
 	mayCompare bool     // a dry run may compare secrets in plain text with the stored ones
 	compared   []string // the sources and handlers for which it did
 
-	former map[string][]formerHandler // by URL; see indexFormerHandlers
+	formers
+	splitting                   []*inbox.Source // those that split requests, after their entries were applied
+	namesVariant, namesBodyForm map[string]bool // by the name of the entry
 
 	warnings []string // about the current entry's change
 
@@ -204,6 +206,7 @@ func newApplier(c Config, store ApplyStore, in *ApplyRequest, probes *brokerProb
 	}
 	a := &applier{
 		store: store, entry: entry, in: in, declared: make(map[inbox.Object]string),
+		namesVariant: make(map[string]bool), namesBodyForm: make(map[string]bool),
 		result: Applied{Changes: []AppliedChange{}, MissingSecrets: []MissingSecrets{}, Notes: []FieldError{}},
 	}
 	a.api = &server{cfg: c, warnings: &a.warnings}
@@ -214,6 +217,9 @@ func newApplier(c Config, store ApplyStore, in *ApplyRequest, probes *brokerProb
 func (a *applier) run(ctx context.Context) error {
 	owners, err := a.store.Owners(ctx)
 	if err != nil {
+		return err
+	}
+	if err := a.indexFormerSources(ctx, owners); err != nil {
 		return err
 	}
 	if err := applyEach(ctx, a, inbox.KindSource, a.in.Sources, a.applySource); err != nil {
@@ -240,7 +246,7 @@ func (a *applier) run(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := errors.Join(a.checkKafkaGroups(ctx), a.checkSharedQueues(ctx)); err != nil {
+	if err := errors.Join(a.checkKafkaGroups(ctx), a.checkSharedQueues(ctx), a.checkBareItems(ctx)); err != nil {
 		return err
 	}
 	return a.refusal()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/inbox"
@@ -20,6 +21,7 @@ func (a *applier) applyHandler(ctx context.Context, path string, in *NewHandler)
 	a.noteLiterals(path, in.Secrets, in.Credentials, "url", in.URL)
 	a.noteAlertURL(path, in)
 	object := inbox.Object{Kind: inbox.KindHandler, Name: in.Name}
+	a.namesBodyForm[in.Name] = in.BodyForm != nil
 	changed := true
 	generated := ""
 	a.entry.subscribed = in.Sources
@@ -53,6 +55,7 @@ func (a *applier) applyHandler(ctx context.Context, path string, in *NewHandler)
 		if after.Format == inbox.FormatPagerDuty {
 			a.note(path, "%s", urgencyWarning)
 		}
+		a.noteBatches(path, after)
 		is := handlerEntry(after, maskForDiff(nil))
 		markURL(is, nil, "url", "", after.SecretURL)
 		a.record(object, nil, is.without(handlerDefaults()), generated)
@@ -104,11 +107,7 @@ func (a *applier) createHandler(ctx context.Context, entry *NewHandler) (generat
 	if err != nil {
 		return "", err
 	}
-	if former := a.renamedFrom(&in); former != nil {
-		defaults.KeepHandler(h, former, namedIn(&in))
-		a.warnings = append(a.warnings, "The handler "+in.Name+" seems to replace "+former.Name+", so it has the same "+
-			"order, breaker and body_form, unless its entry names them.")
-	}
+	a.takeOver(h, &in)
 	response, err := a.api.createHandler(ctx, h, &in)
 	if created, ok := response.(CreateHandler201JSONResponse); ok && in.Secrets == nil {
 		generated = created.Secret
@@ -170,13 +169,31 @@ func (a *applier) noteKeptSettings(ctx context.Context, path string, kept *inbox
 	}
 
 	entryOf := func(h *inbox.Handler) entry { return settingsEntry(inbox.HandlerSettings(h)) }
+	old := defaults.NewHandler("")
+	keepsOrder := in.Ordering == nil && kept.Ordering == inbox.OrderingKey
+	if keepsOrder { // earlier releases gave no order, so their defaults don't explain a strict one
+		old.WhenParked = fresh.WhenParked
+		old.PassRejected = fresh.PassRejected
+		old.PassAfter = fresh.PassAfter
+	}
+
 	asNew := entryOf(fresh)
-	for _, f := range entryOf(kept).without(asNew).without(entryOf(defaults.NewHandler(""))) {
+	var has, write []string
+	for _, f := range entryOf(kept).without(asNew).without(entryOf(old)) {
 		if slices.Contains(defaults.HandlerSettings, f.name) {
-			a.note(path, "The handler %s still has %s: %s. Write %s: %s to change it.", in.Name, f.name, f.value, f.name,
-				asNew.value(f.name))
+			has = append(has, fmt.Sprintf("%s: %s", f.name, f.value))
+			write = append(write, fmt.Sprintf("%s: %s", f.name, asNew.value(f.name)))
 		}
 	}
+	if len(has) == 0 {
+		return nil
+	}
+
+	advice := strings.Join(write, ", ") + " to change that"
+	if keepsOrder && fresh.Ordering == inbox.OrderingKey && kept.WhenParked != fresh.WhenParked {
+		advice += ", or ordering: none to end its order"
+	}
+	a.note(path, "The handler %s still has %s. Write %s.", in.Name, strings.Join(has, ", "), advice)
 	return nil
 }
 

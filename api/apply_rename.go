@@ -3,13 +3,27 @@ package api
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/defaults"
 )
 
-// A new name in a file is a new handler, but its app is the same. With the defaults of a new handler, that app could
-// get another body and miss every event. So the new handler keeps the settings that the entry omits.
+// A new name in a file is a new source or handler, but the app is the same. With the defaults of a new one, that app
+// could get another body or type and miss every event. So the new one keeps the settings that the entry omits.
+
+// formers has what was stored before an apply.
+type formers struct {
+	formerSources  []*inbox.Source
+	droppedSources []*inbox.Source   // the owner has applied them before, and no longer lists them
+	formerNames    map[string]string // of the renamed sources, by their new names
+
+	formerHandlers map[string]*inbox.Handler  // by name; a new name has the handler that it replaces
+	byURL          map[string][]formerHandler // by the masked URL
+	moved          []*inbox.Handler           // dropped, and no new entry has their URL
+}
 
 // formerHandler is a handler that was stored before an apply.
 type formerHandler struct {
@@ -17,40 +31,163 @@ type formerHandler struct {
 	isDropped bool // the owner has applied it before, and no longer lists it
 }
 
-// indexFormerHandlers notes the handlers that an entry may be a new name for, by their masked URL.
-func (a *applier) indexFormerHandlers(ctx context.Context, owners map[inbox.Object]string) error {
-	handlers, err := a.store.Handlers(ctx)
-	if err != nil {
+// entryHead has the fields by which an entry is recognised.
+type entryHead struct {
+	Name        string       `json:"name"`
+	URL         string       `json:"url"`
+	Credentials *Credentials `json:"credentials"`
+}
+
+func headsByName(entries []json.RawMessage) map[string]*entryHead {
+	heads := make(map[string]*entryHead, len(entries))
+	for _, text := range entries {
+		var head entryHead
+		_ = json.Unmarshal(text, &head) // applyEach reports a malformed entry
+		heads[head.Name] = &head
+	}
+	return heads
+}
+
+// indexFormerSources notes the sources that an entry may be a new name for.
+func (a *applier) indexFormerSources(ctx context.Context, owners map[inbox.Object]string) (err error) {
+	if a.formerSources, err = a.store.Sources(ctx); err != nil {
 		return err
 	}
 
-	listed := make(map[string]bool, len(a.in.Handlers))
-	for _, text := range a.in.Handlers {
-		var entry struct {
-			Name string `json:"name"`
-		}
-		_ = json.Unmarshal(text, &entry) // applyEach reports a malformed entry
-		listed[entry.Name] = true
-	}
-
+	listed := headsByName(a.in.Sources)
 	owner := ownerOf(ctx, a.in.Owner)
-	a.former = make(map[string][]formerHandler)
-	for _, h := range handlers {
-		isDropped := !listed[h.Name] && owners[inbox.Object{Kind: inbox.KindHandler, Name: h.Name}] == owner
-		// A rename in two steps keeps the old handler listed. A second pull handler is for other workers.
-		mayBeReplaced := !h.SafeDefaults && !h.Pull
-		if scope(ctx).Handler(h.Name) && h.Format == "" && (isDropped || mayBeReplaced) {
-			a.former[h.URL] = append(a.former[h.URL], formerHandler{h, isDropped})
+	a.formerNames = make(map[string]string)
+	for _, s := range a.formerSources {
+		isDropped := listed[s.Name] == nil && owners[inbox.Object{Kind: inbox.KindSource, Name: s.Name}] == owner
+		if isDropped && scope(ctx).Source(s.Name) {
+			a.droppedSources = append(a.droppedSources, s)
 		}
 	}
 	return nil
 }
 
-// renamedFrom returns the stored handler that a new entry most probably replaces, or nil.
-func (a *applier) renamedFrom(in *NewHandler) (found *inbox.Handler) {
+// newSource returns a source with the entry's settings, and those of its predecessor or else the defaults.
+func (a *applier) newSource(in *NewSource) *inbox.Source {
+	catalog := a.api.cfg.Catalog
+	source := requestedSource(in)
+	var names []string
+	var renamed *inbox.Source
+	agree := true
+	for _, former := range a.droppedSources {
+		if !a.mayReplace(source, former) {
+			continue
+		}
+		names = append(names, former.Name)
+		next := *source
+		defaults.RenamedSource(catalog, &next, former, in.TenantKey != nil)
+		agree = agree && (renamed == nil || a.haveSameDefaults(renamed, &next))
+		renamed = &next
+	}
+
+	replaces := fmt.Sprintf("The source %s seems to replace %s", in.Name, strings.Join(names, " or "))
+	if renamed != nil && agree {
+		a.formerNames[in.Name] = names[0]
+		a.warnings = append(a.warnings, replaces+", so it has the same variant, tenant_key, duplicate and keep_query, "+
+			"unless its entry names them.")
+		return renamed
+	}
+	if renamed != nil {
+		a.warnings = append(a.warnings, replaces+". Those differ, so it gets the defaults of a new source. To keep its "+
+			"types and keys, copy variant, tenant_key and settings from inboxd export.")
+	}
+	defaults.Source(catalog, source, in.TenantKey != nil)
+	return source
+}
+
+// mayReplace reports whether the entry of a new source would also fit the former one.
+func (a *applier) mayReplace(requested, former *inbox.Source) bool {
+	if requested.Provider != former.Provider {
+		return false
+	}
+	if requested.Variant == "" {
+		return a.api.hasVariantByDefault(former)
+	}
+	return requested.Variant == a.api.variantOf(former).Name
+}
+
+func (a *applier) haveSameDefaults(x, y *inbox.Source) bool {
+	sameVariant := a.api.variantOf(x).Name == a.api.variantOf(y).Name
+	return sameVariant && x.TenantKey == y.TenantKey && slices.Equal(x.Settings, y.Settings)
+}
+
+// indexFormerHandlers notes the handlers that an entry may be a new name for.
+func (a *applier) indexFormerHandlers(ctx context.Context, owners map[inbox.Object]string) error {
+	handlers, err := a.store.Handlers(ctx)
+	if err != nil {
+		return err
+	}
+	a.formerHandlers = make(map[string]*inbox.Handler, len(handlers))
+	for _, h := range handlers {
+		a.formerHandlers[h.Name] = h
+	}
+
+	listed := headsByName(a.in.Handlers)
+	newURLs := make(map[string]bool)
+	for name, head := range listed {
+		if a.formerHandlers[name] == nil {
+			newURLs[inbox.MaskURL(head.URL, toCredentials(head.Credentials))] = true
+		}
+	}
+
+	owner := ownerOf(ctx, a.in.Owner)
+	a.byURL = make(map[string][]formerHandler)
+	for _, h := range handlers {
+		if !scope(ctx).Handler(h.Name) || h.Format != "" {
+			continue
+		}
+		isDropped := listed[h.Name] == nil && owners[inbox.Object{Kind: inbox.KindHandler, Name: h.Name}] == owner
+		if isDropped || !h.Pull { // a second pull handler is for other workers
+			a.byURL[h.URL] = append(a.byURL[h.URL], formerHandler{h, isDropped})
+		}
+		if isDropped && !newURLs[h.URL] {
+			a.moved = append(a.moved, h)
+		}
+	}
+	return nil
+}
+
+// takeOver gives a new handler the settings of the stored one that it replaces, or at least its app's body_form.
+func (a *applier) takeOver(h *inbox.Handler, in *NewHandler) {
+	atURL := a.byURL[inbox.MaskURL(in.URL, toCredentials(in.Credentials))]
+	if former := renamedFrom(atURL, in); former != nil {
+		a.formerHandlers[in.Name] = former
+		defaults.KeepHandler(h, former, namedIn(in))
+		a.warnings = append(a.warnings, "The handler "+in.Name+" seems to replace "+former.Name+", so it has the same "+
+			"order, breaker and body_form, unless its entry names them.")
+		return
+	}
+
+	var sameApp []*inbox.Handler
+	for _, former := range atURL {
+		if !former.Pull {
+			sameApp = append(sameApp, former.Handler)
+		}
+	}
+	for _, former := range a.moved {
+		hadSource := func(name string) bool {
+			return former.SubscribesTo(name) || slices.Contains(former.Sources, a.formerNames[name])
+		}
+		if slices.ContainsFunc(in.Sources, hadSource) {
+			sameApp = append(sameApp, former)
+		}
+	}
+	if former, warning := takeBodyForm(h, in, sameApp); former != nil {
+		a.formerHandlers[in.Name] = former
+		a.warnings = append(a.warnings, warning)
+	}
+}
+
+// renamedFrom returns the handler with a new entry's URL that the entry most probably replaces, or nil.
+func renamedFrom(atURL []formerHandler, in *NewHandler) (found *inbox.Handler) {
 	best := 0
-	for _, former := range a.former[inbox.MaskURL(in.URL, toCredentials(in.Credentials))] {
-		if likeness := former.likeness(in); likeness > best {
+	for _, former := range atURL {
+		mayBeReplaced := former.isDropped || !former.SafeDefaults // a rename in two steps keeps the old handler listed
+		if likeness := former.likeness(in); mayBeReplaced && likeness > best {
 			best = likeness
 			found = former.Handler
 		}

@@ -25,6 +25,7 @@ func (a *applier) applySource(ctx context.Context, path string, in *NewSource) e
 		a.noteLiteral(path+".access.password", or(access.Password, ""))
 	}
 	object := inbox.Object{Kind: inbox.KindSource, Name: in.Name}
+	a.namesVariant[in.Name] = or(in.Variant, "") != ""
 	changed := true
 	var guessed guesses
 	before, err := a.store.Source(ctx, in.Name)
@@ -97,7 +98,7 @@ func (a *applier) createSource(ctx context.Context, entry *NewSource) (err error
 	if in.Credentials, err = credentialsChange(in.Credentials, nil); err != nil {
 		return err
 	}
-	_, err = a.api.CreateSource(ctx, CreateSourceRequestObject{Body: &in})
+	_, err = a.api.createSource(ctx, a.newSource(&in), &in)
 	if refusal, ok := errors.AsType[*apiError](err); ok && in.Secrets == nil {
 		for i, f := range refusal.fields {
 			if f.Field == "secrets" {
@@ -132,7 +133,7 @@ func (a *applier) wantedSource(path string, stored *inbox.Source, in *NewSource)
 		wanted.Queue = stored.Queue
 	}
 	sameProvider := wanted.Provider == stored.Provider
-	if sameProvider && wanted.Variant == "" {
+	if sameProvider && wanted.Variant == "" && a.api.defaultVariant(stored.Provider) != "" {
 		wanted.Variant = stored.Variant // today's default would change the source's message ids
 	} else {
 		a.api.setDefaultVariant(wanted)
@@ -141,6 +142,7 @@ func (a *applier) wantedSource(path string, stored *inbox.Source, in *NewSource)
 		wanted.Variant = stored.Variant
 	}
 	defaults.ChangedSource(a.api.cfg.Catalog, stored, wanted, in.TenantKey != nil, in.Settings != nil)
+	a.noteKeptOfSheet(path, wanted, in)
 	connect.ExpandConfig(a.api.cfg.Catalog, wanted) // or the entry would differ each time
 	// A forgotten line must not delete messages.
 	if wanted.Retention, err = stored.Retention.Change(in.MessageDays, in.OutcomeDays, in.KeyDays); err != nil {
@@ -151,6 +153,29 @@ func (a *applier) wantedSource(path string, stored *inbox.Source, in *NewSource)
 			"change them.", in.Name, wanted.Retention.MessageDays, wanted.Retention.OutcomeDays, wanted.Retention.KeyDays)
 	}
 	return wanted, nil
+}
+
+// noteKeptOfSheet is like noteKeptSettings, for the defaults of a source's sheet.
+func (a *applier) noteKeptOfSheet(path string, kept *inbox.Source, in *NewSource) {
+	note := func(setting string, has, fresh any) {
+		a.note(path, "The source %s still has %s: %s. Write %s: %s to change it.", in.Name, setting, toJSON(has), setting,
+			toJSON(fresh))
+	}
+	if or(in.Variant, "") == "" && !a.api.hasVariantByDefault(kept) {
+		note("variant", kept.Variant, a.api.defaultVariant(kept.Provider))
+	}
+
+	sheet := defaults.OfSheet(a.api.cfg.Catalog, kept)
+	if in.TenantKey == nil && kept.TenantKey != "" && kept.TenantKey != sheet.TenantKey {
+		note("tenant_key", kept.TenantKey, sheet.TenantKey)
+	}
+	if or(in.Mock, false) {
+		return // it keeps all its settings
+	}
+	members := sheet.KeptMembers(kept.Settings, or(in.Settings, nil))
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		note("settings", entry{{name, members[name]}}, entry{{name, sheet.Settings[name]}})
+	}
 }
 
 // changeSource reports whether the entry differs from the stored source.

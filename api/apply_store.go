@@ -20,6 +20,9 @@ func (a *applier) indexSources(ctx context.Context) error {
 	a.entry.byName = make(map[string]*inbox.Source, len(sources))
 	for _, source := range sources {
 		a.entry.byName[source.Name] = source
+		if a.api.splits(source) {
+			a.splitting = append(a.splitting, source)
+		}
 	}
 	return err
 }

@@ -52,12 +52,24 @@ func (s *server) ListSources(ctx context.Context, _ ListSourcesRequestObject) (L
 func (s *server) CreateSource(
 	ctx context.Context, request CreateSourceRequestObject,
 ) (CreateSourceResponseObject, error) {
-	in := request.Body
+	source := requestedSource(request.Body)
+	defaults.Source(s.cfg.Catalog, source, request.Body.TenantKey != nil)
+	return s.createSource(ctx, source, request.Body)
+}
+
+// requestedSource returns a source with the request's settings and the fixed defaults.
+func requestedSource(in *NewSource) *inbox.Source {
 	source := newSource(in.Name)
+	applySettings(inbox.SourceSettings(source), in)
+	return source
+}
+
+// createSource checks and stores source, which has the settings of the request and its defaults.
+func (s *server) createSource(
+	ctx context.Context, source *inbox.Source, in *NewSource,
+) (CreateSourceResponseObject, error) {
 	source.Secrets = toSecrets(in.Secrets)
 	source.Credentials = toCredentials(in.Credentials)
-	applySettings(inbox.SourceSettings(source), in)
-	defaults.Source(s.cfg.Catalog, source, in.TenantKey != nil)
 	changeRetention, err := s.prepareRetention(ctx, in.MessageDays, in.OutcomeDays, in.KeyDays)
 	if err != nil {
 		return nil, err

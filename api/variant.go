@@ -58,6 +58,11 @@ func (s *server) isFormerDefault(source *inbox.Source) bool {
 	return s.hasStoredDefault(source) || (s.defaultVariant(source.Provider) != "" && s.hasUnnamedVariant(source))
 }
 
+// hasVariantByDefault reports whether a source may have got its variant by naming none, in any sheet.
+func (s *server) hasVariantByDefault(source *inbox.Source) bool {
+	return source.Variant == "" || s.hasUnnamedVariant(source) || s.hasStoredDefault(source)
+}
+
 // hasUnnamedVariant reports whether a source uses the same variant as stored sources that have no variant.
 func (s *server) hasUnnamedVariant(source *inbox.Source) bool {
 	name := s.variantOf(source).Name

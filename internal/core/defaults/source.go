@@ -54,6 +54,17 @@ func Source(catalog *providers.Catalog, source *inbox.Source, namesTenantKey boo
 	source.IndexedSheetKeys = catalog.SheetLookupKeys(source) // it has no messages yet
 }
 
+// RenamedSource completes a new source that replaces a stored one of its provider. Its handlers are the same, so it
+// keeps what it doesn't name.
+func RenamedSource(catalog *providers.Catalog, source, former *inbox.Source, namesTenantKey bool) {
+	source.Variant = cmp.Or(source.Variant, former.Variant)
+	ChangedSource(catalog, former, source, namesTenantKey, true)
+
+	source.QueryInID = true
+	source.SafeDefaults = former.SafeDefaults
+	source.IndexedSheetKeys = catalog.SheetLookupKeys(source)
+}
+
 // ChangedSource completes a change of a stored source. A setting that has a default keeps its stored value, unless the
 // change names it. If the provider or variant changes, a value that came from the former sheet follows the new one.
 func ChangedSource(catalog *providers.Catalog, stored, changed *inbox.Source, namesTenantKey, namesSettings bool) {
@@ -111,6 +122,15 @@ func ExplicitSettings(catalog *providers.Catalog, source *inbox.Source) json.Raw
 		}
 	}
 	return encode(source.Settings, explicit)
+}
+
+// KeptMembers returns the members of kept that a user has named before, and that the given settings omit.
+func (s Sheet) KeptMembers(kept, given json.RawMessage) map[string]json.RawMessage {
+	found := members(kept)
+	maps.DeleteFunc(found, func(name string, value json.RawMessage) bool {
+		return s.Settings[name] == nil || equal(value, s.Settings[name]) || members(given)[name] != nil
+	})
+	return found
 }
 
 // complete adds the values for the members that settings omit, and removes the members that decline a default.
