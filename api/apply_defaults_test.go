@@ -104,6 +104,12 @@ func TestNewHandlerTakesItsAppsBodyForm(t *testing.T) {
 
 	g.applyFile(t, 200, sourceEntry("bank3", gocardless), handlerEntry("moved", "elsewhere", "bank3", ""), "like ")
 	g.wantStored(t, read+`'moved'`, "item")
+
+	g.must(t, 201, "POST", "/api/v1/handlers", handlerEntry("posted", "elsewhere", "bank3", ""))
+	g.wantStored(t, read+`'posted'`, "item")
+	g.must(t, 201, "POST", "/api/v1/handlers", handlerEntry("notices", "shared", "inboxd", ""))
+	g.must(t, 201, "POST", "/api/v1/handlers", handlerEntry("fresh", "shared", "bank3", ""))
+	g.wantStored(t, read+`'fresh'`, "provider")
 }
 
 func TestRevertOfAFile(t *testing.T) {

@@ -20,17 +20,32 @@ func (s *server) splits(source *inbox.Source) bool {
 	return scheme.Splits
 }
 
+// handlersAtURL returns the handlers in the caller's reach that deliver to a new handler's URL.
+func (s *server) handlersAtURL(ctx context.Context, in *NewHandler) ([]*inbox.Handler, error) {
+	handlers, err := s.cfg.Store.Handlers(ctx)
+	url := inbox.MaskURL(in.URL, toCredentials(in.Credentials))
+	return slices.DeleteFunc(handlers, func(h *inbox.Handler) bool {
+		return h.URL != url || h.Pull || !within(ctx).Handler(h.ID)
+	}), err
+}
+
+// ignoresBodyForm reports whether a handler's body is the same with each body_form.
+func ignoresBodyForm(h *inbox.Handler) bool {
+	return h.AsProvider || h.Format != "" || slices.Equal(h.Sources, []string{inbox.OwnSource})
+}
+
 // takeBodyForm gives a new handler that names no body_form that of a stored handler of the same app. If that changes
 // the form, it returns the stored handler and a warning.
 func takeBodyForm(h *inbox.Handler, in *NewHandler, sameApp []*inbox.Handler) (*inbox.Handler, string) {
-	if in.BodyForm != nil || h.Format != "" || len(sameApp) == 0 {
+	sameApp = slices.DeleteFunc(sameApp, ignoresBodyForm)
+	if in.BodyForm != nil || ignoresBodyForm(h) || len(sameApp) == 0 {
 		return nil, ""
 	}
 
 	// A handler of the same source shows best what the app expects.
 	sharesSource := func(former *inbox.Handler) bool { return slices.ContainsFunc(h.Sources, former.SubscribesTo) }
 	former := sameApp[max(0, slices.IndexFunc(sameApp, sharesSource))]
-	if former.BodyForm == h.BodyForm || former.AsProvider { // as_provider sends the provider's form in any case
+	if former.BodyForm == h.BodyForm {
 		return nil, ""
 	}
 
@@ -81,7 +96,7 @@ func withVariant(s *inbox.Source) *inbox.Source {
 }
 
 func (a *applier) beginsToGetItems(h *inbox.Handler, source *inbox.Source) bool {
-	getsItems := h.BodyForm == inbox.BodyFormItem && !h.AsProvider && h.Format == "" && h.SubscribesTo(source.Name)
+	getsItems := h.BodyForm == inbox.BodyFormItem && !ignoresBodyForm(h) && h.SubscribesTo(source.Name)
 	former := a.formerHandlers[h.Name]
 	if !getsItems || former == nil || former.BodyForm != inbox.BodyFormItem {
 		return false

@@ -42,7 +42,18 @@ func (s *server) CreateHandler(
 	if err != nil {
 		return nil, err
 	}
-	return s.createHandler(ctx, h, request.Body)
+	sameApp, err := s.handlersAtURL(ctx, request.Body)
+	if err != nil {
+		return nil, err
+	}
+	former, warning := takeBodyForm(h, request.Body, sameApp)
+
+	response, err := s.createHandler(ctx, h, request.Body)
+	if created, ok := response.(CreateHandler201JSONResponse); ok && former != nil {
+		created.Handler.Warnings = append(created.Handler.Warnings, warning)
+		return created, nil
+	}
+	return response, err
 }
 
 // createHandler checks and stores h, which has the settings of the request and its defaults.
