@@ -42,10 +42,14 @@ func TestTheFindingSaysWhatTheRepairDoes(t *testing.T) {
 		"an outbox":        {of(3, "order.paid"), "app --out-of-order", "--type"},
 		"no repair at all": {of(2, "issues"), "inboxd handlers dismiss-order app", "too many"},
 		"known ids":        {tally.OrderBreaks{Resend: []int64{2}}, "skips known event IDs ignores", "too many"},
-		"many keys":        {tally.OrderBreaks{Resend: []int64{2}, More: true}, "repeat it while", "--ordering-key"},
-		"a long key":       {tally.OrderBreaks{TooLong: 7}, "The key of message 7 has too many", "would repeat"},
-		"a fetched one":    {tally.OrderBreaks{TooLong: 7, TooLongIsFetched: true}, "Check that message's", "--from"},
-		"its command":      {tally.OrderBreaks{TooLong: 7}, "--ordering-key KEY", "app --out-of-order"},
+		"a withheld state": {
+			tally.OrderBreaks{Resend: []int64{2}, Withheld: 2, Obstacle: "it is so"}, "message 2, because it is so", "--type",
+		},
+		"a repair's harm": {tally.OrderBreaks{Resend: []int64{2}, Repair: 1}, "automatic repair of message 1", "withholds"},
+		"many keys":       {tally.OrderBreaks{Resend: []int64{2}, More: true}, "repeat it while", "--ordering-key"},
+		"a long key":      {tally.OrderBreaks{TooLong: 7}, "The key of message 7 has too many", "would repeat"},
+		"a fetched one":   {tally.OrderBreaks{TooLong: 7, TooLongIsFetched: true}, "Check that message's", "--from"},
+		"its command":     {tally.OrderBreaks{TooLong: 7}, "--ordering-key KEY", "app --out-of-order"},
 	} {
 		test.breaks.Count = 1
 		handlers := []*inbox.Handler{{ID: 1, Name: "app"}}

@@ -30,6 +30,7 @@ func (g *Gateway) findings(ctx context.Context, within *inbox.Reach) []inbox.Fin
 		Hidden:       !known && g.public != nil && g.public.local(),
 		RefusedRatio: settings.RefusedRatio,
 		Secrets:      advisor{g.checker(), g},
+		Sheets:       g.catalog,
 	}, within)
 	if within != nil {
 		return found

@@ -12,6 +12,7 @@ CREATE TABLE repair (
     id          bigint      NOT NULL,
     handler_id  bigint      NOT NULL,
     replay_no   integer     NOT NULL,
+    source_id   bigint      NOT NULL,
     received_at timestamptz NOT NULL,
     created_at  timestamptz NOT NULL DEFAULT now(),
     ended_at    timestamptz,
@@ -19,10 +20,25 @@ CREATE TABLE repair (
     result      text        CHECK (result IN ('accepted', 'failed', 'withdrawn', 'discarded')),
     counted     boolean     NOT NULL DEFAULT false, -- the leader has seen its result
     announced   boolean     NOT NULL DEFAULT false, -- it has caused a notice
+    unanswered  boolean     NOT NULL DEFAULT false, -- it has failed, but the app may go on with it
+
+    -- A repair may itself overwrite an event. The other columns are then as in order_break.
+    review_at       timestamptz DEFAULT now(), -- NULL after the last review
+    broken_at       timestamptz,
+    resend          bigint[] NOT NULL DEFAULT '{}',
+    withheld_state  bigint   NOT NULL DEFAULT 0,
+    withheld_reason text     NOT NULL DEFAULT '',
     PRIMARY KEY (id, handler_id, replay_no)
 );
 CREATE INDEX repair_uncounted ON repair (created_at) WHERE NOT counted;
 CREATE INDEX repair_announced ON repair (handler_id, created_at) WHERE announced;
+CREATE INDEX repair_review ON repair (review_at) WHERE review_at IS NOT NULL;
+CREATE INDEX repair_broken ON repair (handler_id, id) WHERE broken_at IS NOT NULL;
+
+-- An overwritten state that an operator's repair doesn't send, and why.
+ALTER TABLE order_break
+    ADD COLUMN withheld_state  bigint NOT NULL DEFAULT 0,
+    ADD COLUMN withheld_reason text   NOT NULL DEFAULT '';
 
 -- An ordering key whose newest state may have been overwritten at a handler. An earlier release doesn't know the
 -- provider's swaps, and would delete them from order_break.
@@ -54,7 +70,8 @@ CREATE FUNCTION end_failed_repair() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     DELETE FROM delivery WHERE (id, handler_id, replay_no) = (NEW.id, NEW.handler_id, NEW.replay_no) AND repair;
     IF FOUND THEN
-        UPDATE repair SET result = 'failed', ended_at = now(), claim_seq = NEW.claim_seq
+        UPDATE repair SET result = 'failed', ended_at = now(), claim_seq = NEW.claim_seq,
+            unanswered = NEW.class IN ('timeout', 'connection', 'lease_expired') OR NEW.response_status IN (504, 524)
         WHERE (id, handler_id, replay_no) = (NEW.id, NEW.handler_id, NEW.replay_no);
     END IF;
     RETURN NULL;

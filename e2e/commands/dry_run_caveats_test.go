@@ -22,8 +22,8 @@ func TestTheDryRunOfARepairListsItsEvents(t *testing.T) {
 	i.Expect(t, 0, "connect stripe --name app --to "+rig.NewDownstream(t, nil).URL+" --secret-file "+
 		rig.TempFile(t, appSecret))
 	for n := range events {
-		body := fmt.Appendf(nil, `{"id": "evt_%03d", "type": "customer.subscription.updated", "created": %d,
-			"data": {"object": {"id": "sub_1", "object": "subscription"}}}`, n, 1700000000+n)
+		body := fmt.Appendf(nil, `{"id": "evt_%03d", "type": "invoice.updated", "created": %d,
+			"data": {"object": {"id": "in_1", "object": "invoice", "subscription": "sub_1"}}}`, n, 1700000000+n)
 		if status, _ := rig.PostStripe(t, i, "app", appSecret, body); status != http.StatusOK {
 			t.Fatalf("event %d got %d", n, status)
 		}
@@ -37,7 +37,7 @@ func TestTheDryRunOfARepairListsItsEvents(t *testing.T) {
 	i.Expect(t, 0, "replay evt_000")
 	awaitOutcomes(events + 1)
 
-	repair := strings.Fields("replay --handler app --out-of-order --type customer.subscription.updated --dry-run")
+	repair := strings.Fields("replay --handler app --out-of-order --type invoice.updated --dry-run")
 	stdout, stderr := i.Say(t, 0, repair...)
 	var listed []string
 	for word := range strings.FieldsSeq(stdout) {

@@ -121,7 +121,17 @@ func TestTheRepairDoesntCancelASecondSubscription(t *testing.T) {
 	s.post("evt_second", "customer.subscription.created", "sub_2", 3)
 	s.run(1, repairOrder, "", "Messages: 4", "another subscription", "dismiss-order app")
 	s.run(1, repairOrder+" --type *", "", "another subscription")
-	s.run(0, repairOrder+" --type customer.subscription.deleted", "evt_newest")
+	s.run(1, repairOrder+" --type customer.subscription.deleted", "", "another subscription")
+
+	var said string
+	s.Reported(t, "doctor says why the state is withheld", func() bool {
+		err := s.RunTask(t, "order_breaks")
+		_, said, _ = rig.Run(t, "doctor", "--url", s.Admin, "--token", s.Token)
+		return err == nil && strings.Contains(said, "another subscription")
+	})
+	if !strings.Contains(said, repairOrder+" --type invoice.paid\n") || strings.Contains(said, "subscription.deleted") {
+		t.Errorf("doctor must advise only the fact's type:\n%s", said)
+	}
 }
 
 func TestABrokenOrderIsDismissed(t *testing.T) {
@@ -153,7 +163,7 @@ func TestTheProvidersOldSwapIsLeftToTheOperator(t *testing.T) {
 	s.post("evt_created", "customer.subscription.created", "sub_2", 2)
 	s.run(1, repairOrder, "", "another subscription")
 	s.Reported(t, "the swap has a note", hasNote)
-	s.run(0, repairOrder+" --type customer.subscription.updated", "evt_second")
+	s.run(0, "replay evt_second", "evt_second")
 	s.Reported(t, "the note ends after the repair", func() bool { return !hasNote() })
 
 	s.post("evt_late", "customer.subscription.updated", "sub_2", 2)

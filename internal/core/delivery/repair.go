@@ -3,6 +3,7 @@ package delivery
 import (
 	"context"
 	"fmt"
+	"net/http"
 
 	"github.com/jackc/pgx/v5"
 
@@ -59,12 +60,13 @@ const endRepairs = `
 WITH ended AS (
     DELETE FROM delivery AS d
     USING unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]),
-                 (SELECT @results::text[]), (SELECT @reasons::text[])) AS r (id, handler_id, token, result, reason)
+                 (SELECT @results::text[]), (SELECT @reasons::text[]), (SELECT @unanswered::boolean[]))
+          AS r (id, handler_id, token, result, reason, unanswered)
     WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id AND d.repair
       AND d.claim_token IS NOT DISTINCT FROM r.token
-    RETURNING d.id, d.handler_id, d.source_id, d.replay_no, d.claim_seq, r.result, r.reason
+    RETURNING d.id, d.handler_id, d.source_id, d.replay_no, d.claim_seq, r.result, r.reason, r.unanswered
 ), noted AS (
-    UPDATE repair AS p SET result = e.result, ended_at = now(), claim_seq = e.claim_seq
+    UPDATE repair AS p SET result = e.result, ended_at = now(), claim_seq = e.claim_seq, unanswered = e.unanswered
     FROM ended AS e WHERE p.id = ANY (ARRAY [e.id]) AND (p.handler_id, p.replay_no) = (e.handler_id, e.replay_no)
 ), audited AS (
     INSERT INTO audit (actor, action, object, source_id, handler_id, message, reason, note, after)
@@ -79,6 +81,7 @@ func endRepairsArgs(results []inbox.Result) pgx.StrictNamedArgs {
 	args["actor"] = pg.SystemActor.Name
 	args["action"] = string(inbox.DeliveryDiscard)
 	args["reasons"] = pg.Column(results, whyRepairEnds)
+	args["unanswered"] = pg.Column(results, isUnanswered)
 	args["results"] = pg.Column(results, func(r *inbox.Result) string {
 		if r.Verdict == inbox.VerdictWithdraw {
 			return "withdrawn"
@@ -86,6 +89,16 @@ func endRepairsArgs(results []inbox.Result) pgx.StrictNamedArgs {
 		return "failed"
 	})
 	return args
+}
+
+// cloudflareTimeout is Cloudflare's status for an origin that hasn't answered in time.
+const cloudflareTimeout = 524
+
+// isUnanswered reports whether the app may still be working on a failed attempt. The trigger end_failed_repair has the
+// same rule.
+func isUnanswered(r *inbox.Result) bool {
+	isLost := r.Class == inbox.ClassTimeout || r.Class == inbox.ClassConnection || r.Class == inbox.ClassLeaseExpired
+	return isLost || r.ResponseStatus == http.StatusGatewayTimeout || r.ResponseStatus == cloudflareTimeout
 }
 
 // whyRepairEnds doesn't quote a failure's error. That may have the handler's answer, which no erasure would find here.

@@ -128,8 +128,8 @@ WITH target AS (
     FROM ended
     RETURNING *
 ), repairs AS (
-    INSERT INTO repair (id, handler_id, replay_no, received_at, claim_seq)
-    SELECT id, handler_id, replay_no, received_at, claim_seq FROM created WHERE repair
+    INSERT INTO repair (id, handler_id, replay_no, source_id, received_at, claim_seq)
+    SELECT id, handler_id, replay_no, source_id, received_at, claim_seq FROM created WHERE repair
 ), audited AS (
     INSERT INTO audit (actor, token_id, action, object, source_id, handler_id, message, job_id, reason, note, after)
     SELECT @actor, @token, @action, id || '.' || handler_id, source_id, handler_id, id, @job::bigint, @reason, @note,

@@ -16,6 +16,12 @@ const (
 	// BriefSwap is the time within which an app accepts an event that has only waited for another of its action.
 	BriefSwap = 45 * time.Second
 
+	// oneChange is how far the times of one change's events may differ. Paddle's have microseconds.
+	oneChange = 100 * time.Millisecond
+
+	// checkout is the time after an object's creation in which the provider is still sending its first events.
+	checkout = time.Minute
+
 	// planChange is how long before a state an event of the customer's other subscription forbids its repair.
 	planChange = 24 * time.Hour
 )
@@ -48,7 +54,7 @@ func (d Decision) ByProvider() bool {
 	return len(d.Late) > 0 && !slices.ContainsFunc(d.Late, func(e Event) bool { return !wasSentAfter(e, d.State) })
 }
 
-// Decide returns the state that the handler should get again, or the reason why it gets none.
+// Decide returns the next state that the handler should get again, or the reason why it gets none.
 func Decide(f Facts, r Request) Decision {
 	switch {
 	case f.States == nil:
@@ -59,13 +65,21 @@ func Decide(f Facts, r Request) Decision {
 		return Decision{Reason: Unknown}
 	}
 
-	// A customer's key can have several subscriptions. Only the newest state can pass the conditions on the customer.
-	for _, state := range f.acceptedStates() {
-		if late := f.lateAfter(state, r); len(late) > 0 {
-			return Decision{Reason: f.judge(state, late, r), State: state, Late: late}
-		}
+	if all := DecideAll(f, r); len(all) > 0 {
+		return all[0]
 	}
 	return Decision{Reason: InOrder}
+}
+
+// DecideAll returns a decision for each overwritten state of a key. One change can have two states, and a customer's
+// key can have several subscriptions. Only the newest of those can pass the conditions on the customer.
+func DecideAll(f Facts, r Request) (all []Decision) {
+	for _, state := range f.acceptedStates() {
+		if late := f.lateAfter(state, r); len(late) > 0 {
+			all = append(all, Decision{Reason: f.judge(state, late, r), State: state, Late: late})
+		}
+	}
+	return all
 }
 
 // judge checks the conditions for sending an overwritten state. The temporary ones come last, so that nobody waits for
@@ -77,11 +91,12 @@ func (f Facts) judge(state Event, late []Event, r Request) Reason {
 	// A repair is a repeat too, so no repair starts another.
 	isFirst := func(e Event) bool { return !e.IsRepeat }
 	isRecent := func(e Event) bool { return isFirst(e) && e.AcceptedAt.After(r.Since) }
-	isNewer := func(e Event) bool { return e.hasObjectOf(state) && f.byAge(e, state) > 0 }
+	isRival := func(e Event) bool { return e.Message != state.Message && e.hasObjectOf(state) && !areTwins(e, state) }
+	isNewer := func(e Event) bool { return isRival(e) && f.byAge(e, state) > 0 }
 	isNewerAndQueued := func(e Event) bool { return isNewer(e) && e.IsQueued }
-	isTied := func(e Event) bool {
-		return e.Message != state.Message && e.hasObjectOf(state) && f.byAge(e, state) == 0
-	}
+	isEndingTwin := func(e Event) bool { return areTwins(e, state) && f.stage(e) > 0 }
+	reportsEnd := slices.ContainsFunc(f.Events, isEndingTwin)
+	isTied := func(e Event) bool { return isRival(e) && f.byAge(e, state) == 0 && !reportsEnd }
 	hidesNewer := func(e Event) bool { return e.IsErased && !e.Time.Before(state.Time) }
 	hasNoTime := func(e Event) bool { return e.hasObjectOf(state) && e.Time.IsZero() }
 	isBacklog := func(e Event) bool { return e.IsQueued && e.Message != r.Attempting }
@@ -91,7 +106,6 @@ func (f Facts) judge(state Event, late []Event, r Request) Reason {
 	isOfAnother := func(e Event) bool {
 		return isOtherSubscription(e, state) && e.ReceivedAt.After(state.Time.Add(-planChange))
 	}
-	isMuchNewer := func(e Event) bool { return cmp.Or(e.Time, e.ReceivedAt).Sub(state.Time) > Together }
 
 	switch {
 	case !r.ByOperator && !slices.ContainsFunc(late, isFirst):
@@ -112,7 +126,7 @@ func (f Facts) judge(state Event, late []Event, r Request) Reason {
 		return TooOld
 	case slices.ContainsFunc(ofCustomer, isOfAnother):
 		return OtherSubscription
-	case slices.ContainsFunc(ofCustomer, isMuchNewer):
+	case slices.ContainsFunc(ofCustomer, state.isLongBefore):
 		return NewerEvent
 	case f.IsIndexing:
 		return Indexing
@@ -126,42 +140,49 @@ func (f Facts) judge(state Event, late []Event, r Request) Reason {
 	return Send
 }
 
-// acceptedStates returns the newest state of each object that the handler has accepted, the newest first.
+// acceptedStates returns the states of each object's newest change that the handler has accepted. The newest object
+// comes first. The states of one change are in their order, so that the ending type is sent last.
 func (f Facts) acceptedStates() (newest []Event) {
-	for _, e := range f.Events {
-		if !e.IsState || !e.isAccepted() {
+	accepted := slices.DeleteFunc(slices.Clone(f.Events), func(e Event) bool { return !e.IsState || !e.isAccepted() })
+	slices.SortFunc(accepted, f.compare)
+
+	for _, state := range slices.Backward(accepted) {
+		if slices.ContainsFunc(newest, state.hasObjectOf) {
 			continue
 		}
-		at := slices.IndexFunc(newest, e.hasObjectOf)
-		if at < 0 {
-			newest = append(newest, e)
-		} else if f.compare(e, newest[at]) > 0 {
-			newest[at] = e
+		for i, e := range accepted {
+			replaces := func(later Event) bool { return later.Type == e.Type && areTwins(later, state) }
+			isLastTwin := areTwins(e, state) && !slices.ContainsFunc(accepted[i+1:], replaces)
+			if e.Message == state.Message || isLastTwin {
+				newest = append(newest, e)
+			}
 		}
 	}
-	slices.SortFunc(newest, func(a, b Event) int { return f.compare(b, a) })
 	return newest
 }
 
 // lateAfter returns the older events that may have overwritten a state at the handler.
 func (f Facts) lateAfter(state Event, r Request) (late []Event) {
-	// The handler also has the state from each event of the object that is as new.
+	// The handler also has the state from each event of the object that is as new. It may ignore a twin's type.
 	restoredAt := state.AcceptedAt
 	for _, e := range f.Events {
 		isAsNew := e.hasObjectOf(state) && (f.compare(e, state) > 0 || reportOneChange(e, state))
-		if isAsNew && e.AcceptedAt.After(restoredAt) {
+		if isAsNew && !areTwins(e, state) && e.AcceptedAt.After(restoredAt) {
 			restoredAt = e.AcceptedAt
 		}
 	}
 
 	for _, e := range f.Events {
-		cameAfter := e.AcceptedAt.After(restoredAt) && !isExcused(e, state)
+		cameAfter := e.AcceptedAt.After(restoredAt) && !areTwins(e, state) && !f.isExcused(e, state)
 		if (cameAfter || r.sendsAgain(e)) && f.compare(e, state) < 0 {
 			late = append(late, e)
 		}
 	}
 	return late
 }
+
+// isOlder reports whether a can overwrite b.
+func (f Facts) isOlder(a, b Event) bool { return f.compare(a, b) < 0 && !areTwins(a, b) }
 
 // compare orders two events of a key. Unlike byAge, it has no ties.
 func (f Facts) compare(a, b Event) int { return cmp.Or(f.byAge(a, b), byArrival(a, b)) }
@@ -194,15 +215,33 @@ func reportOneChange(a, b Event) bool {
 	return a.Status != "" && a.Status == b.Status && a.Time.Equal(b.Time)
 }
 
+// areTwins reports whether two events report one change under different types, such as Paddle's subscription.canceled
+// and its subscription.updated. Neither is newer, and an app may act on only one of them.
+func areTwins(a, b Event) bool {
+	haveOneStatus := a.hasObjectOf(b) && a.Status != "" && a.Status == b.Status
+	return haveOneStatus && a.Type != b.Type && a.Time.Sub(b.Time).Abs() <= oneChange
+}
+
 // isExcused reports whether a late event is about another object of the state's action, such as its checkout, and came
 // only briefly after it. An app must take those in any order. The state's first acceptance counts, because an event
 // that follows a repair closely is late all the same.
-func isExcused(late, state Event) bool {
+func (f Facts) isExcused(late, state Event) bool {
 	areSiblings := late.OwnKey != "" && state.OwnKey != "" && late.OwnKey != state.OwnKey
 	isUnordered := areSiblings || (!late.hasObjectOf(state) && wasSentAfter(late, state))
 	areTogether := state.Time.Sub(late.Time) <= Together
 	isBrief := late.AcceptedAt.Sub(state.FirstAcceptedAt) <= BriefSwap
-	return isUnordered && areTogether && isBrief
+	return isUnordered && isBrief && (areTogether || f.areOfOneCheckout(late, state))
+}
+
+// areOfOneCheckout reports whether the provider has sent an event of a checkout, such as its payment, after a state
+// that still has the status with which the object began.
+func (f Facts) areOfOneCheckout(late, state Event) bool {
+	hasOtherStatus := func(e Event) bool { return e.hasObjectOf(state) && e.Status != state.Status }
+	isCreation := func(e Event) bool {
+		return e.hasObjectOf(state) && f.stage(e) < 0 && state.Time.Sub(e.Time) <= checkout
+	}
+	isUnchanged := state.Status != "" && !slices.ContainsFunc(f.Events, hasOtherStatus)
+	return wasSentAfter(late, state) && isUnchanged && slices.ContainsFunc(f.Events, isCreation)
 }
 
 func wasSentAfter(late, state Event) bool { return late.Fetched == nil && late.Message > state.Message }

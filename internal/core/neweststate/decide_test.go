@@ -66,6 +66,9 @@ func fetched(e *event) { e.Fetched = inbox.Headers{}.WithFetched("api.example", 
 func orphan(e *event)  { e.OwnKey = "" }
 func expired(e *event) { e.Status = "expired" }
 
+func active(e *event) { e.Status = "active" }
+func paused(e *event) { e.Status = "paused" }
+
 func ofAnother(e *event) {
 	e.Subject = providers.Subject{Object: "other", OwnKey: "other", BelongsTo: "other", Customer: "cus"}
 }
@@ -109,6 +112,54 @@ func TestDecide(t *testing.T) {
 		},
 		"two events of one change": {
 			events: []event{with(newest, expired), with(own(3, "updated", 20, 31), expired)}, want: neweststate.InOrder,
+		},
+		"the update of an end comes first": {
+			events: []event{late, with(own(2, "updated", 20, 30), expired), with(own(3, "deleted", 20, 31), expired)},
+			want:   neweststate.Send,
+		},
+		"the end follows its update": {
+			events: []event{late, with(newest, expired), repeated(with(own(3, "updated", 20, 31), expired), 110)},
+			want:   neweststate.Send,
+		},
+		"an end that the handler doesn't take": {
+			events: []event{late, with(own(2, "updated", 20, 30), expired), with(own(3, "deleted", 20, 0), expired)},
+			want:   neweststate.Send,
+		},
+		"the update of an end after another of its second": {
+			events: []event{
+				with(own(1, "updated", 20, 100), active), with(own(2, "updated", 20, 30), expired),
+				with(own(3, "deleted", 20, 31), expired),
+			},
+			want: neweststate.Send,
+		},
+		"a pause just after its update": {
+			events: []event{late, with(own(2, "updated", 20, 30), paused), with(own(3, "paused", 20, 31), func(e *event) {
+				e.Status = "paused"
+				e.Time = e.Time.Add(2 * time.Millisecond)
+			})},
+			want: neweststate.Send,
+		},
+		"a pause a second after an update": {
+			events: []event{late, with(own(2, "updated", 20, 30), paused), with(own(3, "paused", 21, 31), paused)},
+			want:   neweststate.NotNewest,
+		},
+		"a pause with its update": {
+			events: []event{late, with(own(2, "updated", 20, 30), paused), with(own(3, "paused", 20, 31), paused)},
+			want:   neweststate.Send,
+		},
+		"a checkout's late payment": {
+			events: []event{
+				with(own(1, "created", 0, 1), active), with(own(2, "updated", 30, 31), active),
+				with(invoice(3, 2, 32), orphan),
+			},
+			want: neweststate.InOrder,
+		},
+		"a late payment after a change of status": {
+			events: []event{
+				with(own(1, "created", 0, 1), active), with(own(2, "updated", 30, 31), paused),
+				with(invoice(3, 2, 32), orphan),
+			},
+			want: neweststate.Send,
 		},
 		"an older event with the same status": {
 			events: []event{with(late, expired), with(newest, expired)}, want: neweststate.Send,
@@ -185,6 +236,10 @@ func TestDecide(t *testing.T) {
 
 		"an older fact that an operator sends again": {
 			events:  []event{invoice(1, 15, 16), newest},
+			request: request{ByOperator: true, Again: []int64{1}}, want: neweststate.Send,
+		},
+		"the fact of its change that an operator sends again": {
+			events:  []event{with(own(1, "paused", 20, 29), paused), with(own(2, "updated", 20, 30), paused)},
 			request: request{ByOperator: true, Again: []int64{1}}, want: neweststate.Send,
 		},
 		"a newer fact that an operator sends again": {

@@ -2,7 +2,8 @@
 // older event after it.
 //
 // Read fetches the facts of one ordering key, and Decide is the rule. The leader's search, the check before each
-// attempt of a repair, and the operator's command all use both. The package sends and stores nothing.
+// attempt of a repair, and the operator's command all use both. ReadAttempt and Review do the same for a repair that
+// has ended. The package sends and stores nothing.
 package neweststate
 
 import (
@@ -19,7 +20,7 @@ type Facts struct {
 	Now    time.Time
 
 	Events     []Event // the messages of the key
-	OfCustomer []Event // the customer's recent messages with other keys, without the handler's acceptances
+	OfCustomer []Event // the customer's recent messages with other keys
 
 	IsIncomplete bool // the key or the customer has too many messages, or the customer's can't be found
 	IsIndexing   bool // the lookup keys of recent messages are still being indexed
@@ -39,6 +40,7 @@ type Event struct {
 	IsState    bool          // its type carries only a state
 	IsErased   bool
 
+	FirstClaimedAt  time.Time // the start of the attempt that the handler accepted first
 	FirstAcceptedAt time.Time // zero if the handler has never accepted it
 	AcceptedAt      time.Time // the latest acceptance
 	IsRepeat        bool      // the delivery had finished before that acceptance
@@ -49,6 +51,11 @@ func (e Event) isAccepted() bool { return !e.AcceptedAt.IsZero() }
 
 func (e Event) hasObjectOf(other Event) bool {
 	return e.Message == other.Message || (e.Object != "" && e.Object == other.Object)
+}
+
+// isLongBefore reports whether another event is too new to belong to the same action.
+func (e Event) isLongBefore(other Event) bool {
+	return cmp.Or(other.Time, other.ReceivedAt).Sub(e.Time) > Together
 }
 
 // byArrival orders events whose times don't decide. The number of a fetched one says nothing of its age, but the

@@ -17,20 +17,30 @@ import (
 const maxEvents = 200
 
 const (
-	// messageColumns are those of a message n that scanMessage reads.
-	messageColumns = `n.id, n.message_id, n.message_type, n.event_time, n.received_at, n.source_id,
-       coalesce(n.ordering_key, ''), n.content_type, n.headers, n.body, ` + pg.IsFetched
-
-	// readKey has the newest messages n with the key of the message m. The range on (ordering_key, id) leaves only the
-	// index of ordering keys to provide the order. A message without a tenant may be any tenant's. An operator's DONE has
-	// no claim, and is no acceptance.
-	readKey = `
-SELECT ` + messageColumns + `, now(), o.first_at, o.last_at, coalesce(o.first_end < o.last_at, false),
+	// eventColumns are those of a message n and its acceptances o that scanEvent reads.
+	eventColumns = `n.id, n.message_id, n.message_type, n.event_time, n.received_at, n.source_id,
+       coalesce(n.ordering_key, ''), n.content_type, n.headers, n.body, ` + pg.IsFetched + `,
+       now(), o.first_claim, o.first_at, o.last_at, coalesce(o.first_end < o.last_at, false),
        EXISTS (SELECT FROM erased_message WHERE id = n.id OFFSET 0),
        EXISTS (SELECT FROM delivery
                WHERE (id, handler_id) = (n.id, @handler)
                  AND (status || '' <> 'MANUAL_REQUIRED'
-                      OR (SELECT when_parked FROM handler WHERE id = @handler) <> 'skip') OFFSET 0)
+                      OR (SELECT when_parked FROM handler WHERE id = @handler) <> 'skip') OFFSET 0)`
+
+	// withAcceptances joins the acceptances o of a message n. An operator's DONE has no claim, and is no acceptance.
+	withAcceptances = `
+CROSS JOIN LATERAL (
+    SELECT min(claimed_at) FILTER (WHERE result = 'DONE' AND claim_token IS NOT NULL) AS first_claim,
+           min(finished_at) FILTER (WHERE result = 'DONE' AND claim_token IS NOT NULL) AS first_at,
+           max(finished_at) FILTER (WHERE result = 'DONE' AND claim_token IS NOT NULL) AS last_at,
+           min(finished_at) AS first_end
+    FROM outcome WHERE id = n.id AND handler_id = @handler AND finished_at >= n.received_at - @slack::interval
+) AS o`
+
+	// readKey has the newest messages n with the key of the message m. The range on (ordering_key, id) leaves only the
+	// index of ordering keys to provide the order. A message without a tenant may be any tenant's.
+	readKey = `
+SELECT ` + eventColumns + `
 FROM (SELECT source_id, tenant, ordering_key FROM inbox_message
       WHERE id = @id AND received_at = @received_at LIMIT 1) AS m
 CROSS JOIN LATERAL (
@@ -38,13 +48,7 @@ CROSS JOIN LATERAL (
     WHERE (n.ordering_key, n.id) > (m.ordering_key, 0) AND n.ordering_key <= m.ordering_key
       AND n.source_id + 0 = m.source_id AND (nullif(n.tenant, '') <> nullif(m.tenant, '')) IS NOT TRUE
     ORDER BY n.ordering_key DESC, n.id DESC LIMIT @most
-) AS n
-CROSS JOIN LATERAL (
-    SELECT min(finished_at) FILTER (WHERE result = 'DONE' AND claim_token IS NOT NULL) AS first_at,
-           max(finished_at) FILTER (WHERE result = 'DONE' AND claim_token IS NOT NULL) AS last_at,
-           min(finished_at) AS first_end
-    FROM outcome WHERE id = n.id AND handler_id = @handler AND finished_at >= n.received_at - @slack::interval
-) AS o`
+) AS n` + withAcceptances
 
 	// readSource also checks that the key's own messages can be found by their customer. If they can't, neither can the
 	// customer's others: a release without the sheet's lookup keys has stored them, or the sheet lacks that key. An
@@ -60,7 +64,7 @@ SELECT EXISTS (SELECT FROM gap_check WHERE source_id = @source AND status = 'run
 	// readCustomer also goes by the ordering key, because a lookup value that equals it may not be stored. No index
 	// matches its other conditions, or PostgreSQL might read the whole primary key.
 	readCustomer = `
-SELECT ` + messageColumns + `
+SELECT ` + eventColumns + `
 FROM ((SELECT id, received_at FROM lookup_value
        WHERE value = @customer AND source_id = @source AND received_at >= @since ORDER BY id DESC LIMIT @most)
       UNION
@@ -68,7 +72,9 @@ FROM ((SELECT id, received_at FROM lookup_value
        WHERE (ordering_key, id) > (@customer::text, 0) AND ordering_key <= @customer
          AND source_id + 0 = @source AND received_at + interval '0' >= @since
        ORDER BY ordering_key DESC, id DESC LIMIT @most)) AS found
-CROSS JOIN LATERAL (SELECT * FROM inbox_message WHERE id = found.id AND received_at = found.received_at LIMIT 1) AS n
+CROSS JOIN LATERAL (
+    SELECT * FROM inbox_message WHERE id = found.id AND received_at = found.received_at LIMIT 1
+) AS n` + withAcceptances + `
 WHERE found.id <> ALL (@known::bigint[])`
 )
 
@@ -81,14 +87,31 @@ type Key struct {
 // Read fetches the facts of a key. states are those of its source, and may be nil. If the key is in order, Read leaves
 // out the facts about the customer and the source. again is as in Request.
 func Read(ctx context.Context, conn pg.Conn, states *providers.States, key Key, again ...int64) (Facts, error) {
-	r := reader{conn: conn, Facts: Facts{States: states}}
+	return read(ctx, conn, states, key, func(f Facts) Event {
+		return Decide(f, Request{ByOperator: true, Again: again}).State
+	})
+}
+
+// ReadAttempt fetches the facts for Review. key must have the message that the repair has sent.
+func ReadAttempt(ctx context.Context, conn pg.Conn, states *providers.States, key Key) (Facts, error) {
+	return read(ctx, conn, states, key, func(f Facts) Event {
+		repeated, _ := f.event(key.Message)
+		return repeated
+	})
+}
+
+// read fetches the events of a key, and the surroundings of the state that choose returns.
+func read(
+	ctx context.Context, conn pg.Conn, states *providers.States, key Key, choose func(Facts) Event,
+) (Facts, error) {
+	r := reader{conn: conn, handler: key.Handler, Facts: Facts{States: states}}
 	if states == nil || states.KeyChosen {
 		return r.Facts, nil
 	}
 
 	err := r.readKey(ctx, key)
 	if err == nil {
-		err = r.readSurroundings(ctx, again)
+		err = r.readSurroundings(ctx, choose(r.Facts))
 	}
 	if err != nil {
 		return Facts{}, fmt.Errorf("read the events with the key of message %d: %w", key.Message, pg.MapError(err))
@@ -99,9 +122,9 @@ func Read(ctx context.Context, conn pg.Conn, states *providers.States, key Key, 
 type reader struct {
 	Facts
 
-	conn        pg.Conn
-	source      int64
-	orderingKey string
+	conn            pg.Conn
+	handler, source int64
+	orderingKey     string
 }
 
 func (r *reader) readKey(ctx context.Context, key Key) error {
@@ -110,8 +133,7 @@ func (r *reader) readKey(ctx context.Context, key Key) error {
 		"most": maxEvents + 1, "slack": pg.LedgerSlack,
 	})
 	events, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (e Event, err error) {
-		m, err := r.scanMessage(row, &e, &r.Now, pg.Nullable(&e.FirstAcceptedAt), pg.Nullable(&e.AcceptedAt),
-			&e.IsRepeat, &e.IsErased, &e.IsQueued)
+		m, err := r.scanEvent(row, &e)
 		r.source = m.SourceID
 		r.orderingKey = m.OrderingKey
 		return e, err
@@ -122,9 +144,8 @@ func (r *reader) readKey(ctx context.Context, key Key) error {
 	return err
 }
 
-// readSurroundings adds the facts about the source, and about the customer of the overwritten state.
-func (r *reader) readSurroundings(ctx context.Context, again []int64) error {
-	state := Decide(r.Facts, Request{ByOperator: true, Again: again}).State
+// readSurroundings adds the facts about the source, and about the customer of a state, which may be zero.
+func (r *reader) readSurroundings(ctx context.Context, state Event) error {
 	if state.Message == 0 {
 		return nil
 	}
@@ -147,10 +168,11 @@ func (r *reader) readSurroundings(ctx context.Context, again []int64) error {
 
 	rows, _ := pg.QueryKept(ctx, r.conn, readCustomer, pgx.StrictNamedArgs{
 		"source": r.source, "customer": state.Customer, "since": since, "most": maxEvents + len(r.Events) + 1,
+		"handler": r.handler, "slack": pg.LedgerSlack,
 		"known": pg.Column(r.Events, func(e *Event) int64 { return e.Message }),
 	})
 	found, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (e Event, err error) {
-		_, err = r.scanMessage(row, &e)
+		_, err = r.scanEvent(row, &e)
 		return e, err
 	})
 	r.IsIncomplete = r.IsIncomplete || lacksValues || len(found) > maxEvents
@@ -160,8 +182,8 @@ func (r *reader) readSurroundings(ctx context.Context, again []int64) error {
 	return err
 }
 
-// scanMessage reads messageColumns into e, and the columns after them into more.
-func (r *reader) scanMessage(row pgx.CollectableRow, e *Event, more ...any) (inbox.Message, error) {
+// scanEvent reads eventColumns into e.
+func (r *reader) scanEvent(row pgx.CollectableRow, e *Event) (inbox.Message, error) {
 	var (
 		m         inbox.Message
 		isFetched bool
@@ -169,8 +191,10 @@ func (r *reader) scanMessage(row pgx.CollectableRow, e *Event, more ...any) (inb
 	columns := []any{
 		&m.ID, &m.MessageID, &m.MessageType, pg.Nullable(&m.EventTime), &m.ReceivedAt, &m.SourceID,
 		&m.OrderingKey, &m.ContentType, (*[]byte)(&m.Headers), &m.Body, &isFetched,
+		&r.Now, pg.Nullable(&e.FirstClaimedAt), pg.Nullable(&e.FirstAcceptedAt), pg.Nullable(&e.AcceptedAt),
+		&e.IsRepeat, &e.IsErased, &e.IsQueued,
 	}
-	if err := row.Scan(append(columns, more...)...); err != nil {
+	if err := row.Scan(columns...); err != nil {
 		return m, err
 	}
 

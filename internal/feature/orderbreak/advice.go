@@ -27,6 +27,11 @@ ORDER BY broken_at DESC NULLS LAST, examined_at NULLS FIRST, id DESC LIMIT @most
 SELECT id, source_id, received_at FROM stale_key WHERE handler_id = @handler AND ` + inSources + `
 ORDER BY noted_at DESC LIMIT @most`
 
+	readHarmfulOfHandler = `
+SELECT ` + repairColumns + ` FROM repair AS p
+WHERE handler_id = @handler AND broken_at IS NOT NULL AND ` + inSources + `
+ORDER BY broken_at DESC LIMIT @most`
+
 	maxExamined = 10_000 // for one repair
 )
 
@@ -68,16 +73,7 @@ type Request struct {
 	Within  *inbox.Reach
 	Repeats func(source int64) Repeats
 
-	// Types are globs of the facts to send too. The exact name of a state's type sends its messages whatever
-	// neweststate decides.
-	Types []string
-}
-
-func (r *Request) names(a acceptance, repeats Repeats) bool {
-	if !repeats.IsFact(a.Type) {
-		return slices.Contains(r.Types, a.Type)
-	}
-	return slices.ContainsFunc(r.Types, func(glob string) bool { return inbox.Match(glob, a.Type) })
+	Types []string // globs of the facts to send too
 }
 
 // Advice is what a repair sends, and what it leaves out.
@@ -126,6 +122,10 @@ type omission struct {
 }
 
 func (c *chooser) chooseAll(ctx context.Context, sheets *Sheets) error {
+	if err := c.addAfterRepairs(ctx); err != nil || c.isFull {
+		return err
+	}
+
 	suspects, err := readSuspects(ctx, c.conn, readOfHandler, c.args())
 	if err != nil {
 		return err
@@ -161,19 +161,34 @@ func (c *chooser) args() pgx.StrictNamedArgs {
 func (c *chooser) addAll(ctx context.Context, suspects []*suspect) error {
 	for _, s := range suspects {
 		resend, err := c.choose(ctx, s)
-		if err != nil {
+		if err != nil || !c.add(resend) {
 			return err
 		}
-
-		var fits bool
-		c.messages, fits = withResent(c.messages, resend)
-		if !fits {
-			c.isFull = true
-			return nil
-		}
-		c.isUnsorted = c.isUnsorted || !slices.IsSorted(resend)
 	}
 	return nil
+}
+
+// addAfterRepairs adds the messages that automatic repairs may have overwritten, until those of one don't fit.
+func (c *chooser) addAfterRepairs(ctx context.Context) error {
+	harmful, err := readRepairs(ctx, c.conn, readHarmfulOfHandler, c.args())
+	if err != nil {
+		return err
+	}
+
+	for _, p := range harmful {
+		resend, err := c.chooseAfterRepair(ctx, p)
+		if err != nil || !c.add(resend) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *chooser) add(resend []int64) (fits bool) {
+	c.messages, fits = withResent(c.messages, resend)
+	c.isFull = !fits
+	c.isUnsorted = c.isUnsorted || !slices.IsSorted(resend)
+	return fits
 }
 
 // choose returns the messages to send for one suspect, in their order, and notes those that it leaves out.
@@ -185,14 +200,8 @@ func (c *chooser) choose(ctx context.Context, s *suspect) ([]int64, error) {
 
 	var named []int64
 	for _, a := range s.latest {
-		switch {
-		case !slices.Contains(s.resend, a.Message):
-		case a.IsErased:
-			c.withheld[a.Message] = omission{a.Type, neweststate.Erased}
-		case c.names(a, repeats):
+		if slices.Contains(s.resend, a.Message) && c.takesFact(repeats, a.Message, a.Type, a.IsErased) {
 			named = append(named, a.Message)
-		case repeats.IsFact(a.Type):
-			c.withheld[a.Message] = omission{a.Type, neweststate.Fact}
 		}
 	}
 	if repeats.States == nil {
@@ -204,32 +213,84 @@ func (c *chooser) choose(ctx context.Context, s *suspect) ([]int64, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := neweststate.Decide(facts, neweststate.Request{ByOperator: true, Again: named})
-	if d.State.Message == 0 || slices.Contains(named, d.State.Message) {
-		return named, nil
+	return c.withStates(named, neweststate.DecideAll(facts, neweststate.Request{ByOperator: true, Again: named})), nil
+}
+
+// chooseAfterRepair is choose for a break that a repair has caused.
+func (c *chooser) chooseAfterRepair(ctx context.Context, p endedRepair) ([]int64, error) {
+	repeats := c.Repeats(p.Source)
+	harm, err := p.review(ctx, c.conn, repeats.States)
+	if err != nil {
+		return nil, err
 	}
 
-	// The named messages that are older than the state overwrite it again, so they go only together with it.
-	var older, newer []int64
-	for _, message := range named {
-		if slices.ContainsFunc(d.Late, func(e neweststate.Event) bool { return e.Message == message }) {
-			older = append(older, message)
+	var named []int64
+	for _, e := range harm.Overwritten {
+		if c.takesFact(repeats, e.Message, e.Type, e.IsErased) {
+			named = append(named, e.Message)
+		}
+	}
+	slices.Sort(named)
+
+	if len(named) > 0 {
+		if harm, err = p.review(ctx, c.conn, repeats.States, named...); err != nil {
+			return nil, err
+		}
+	}
+	return c.withStates(named, harm.Decisions), nil
+}
+
+// takesFact reports whether an overwritten message is a fact that the operator has named. It notes the other facts as
+// withheld. Only neweststate decides about a state, whatever the operator names.
+func (c *chooser) takesFact(repeats Repeats, message int64, messageType string, isErased bool) bool {
+	switch {
+	case isErased:
+		c.withheld[message] = omission{messageType, neweststate.Erased}
+	case !repeats.IsFact(messageType):
+	case slices.ContainsFunc(c.Types, func(glob string) bool { return inbox.Match(glob, messageType) }):
+		return true
+	default:
+		c.withheld[message] = omission{messageType, neweststate.Fact}
+	}
+	return false
+}
+
+// withStates returns the named facts and the states that may be sent, in their order. A fact that is older than a
+// state overwrites it again, so it goes only together with that state.
+func (c *chooser) withStates(named []int64, decisions []neweststate.Decision) []int64 {
+	var older, states, withheld []int64
+	for _, d := range decisions {
+		isSent := d.Reason == neweststate.Send
+		if isSent {
+			states = append(states, d.State.Message)
 		} else {
-			newer = append(newer, message)
+			c.withheld[d.State.Message] = omission{d.State.Type, d.Reason}
 		}
-	}
-	isUsable := d.Reason != neweststate.Erased && d.Reason != neweststate.NotNewest && !d.Reason.IsTemporary()
-	isForced := isUsable && slices.Contains(c.Types, d.State.Type)
-	if d.Reason == neweststate.Send || isForced {
-		return slices.Concat(older, []int64{d.State.Message}, newer), nil
-	}
 
-	for _, e := range append(d.Late, d.State) {
-		if e.Message == d.State.Message || slices.Contains(older, e.Message) {
-			c.withheld[e.Message] = omission{e.Type, d.Reason}
+		for _, e := range d.Late {
+			switch {
+			case !slices.Contains(named, e.Message):
+			case isSent:
+				older = append(older, e.Message)
+			default:
+				withheld = append(withheld, e.Message)
+				c.withheld[e.Message] = omission{e.Type, d.Reason}
+			}
 		}
 	}
-	return newer, nil
+	slices.Sort(states) // they report one change
+
+	var before, after []int64
+	for _, message := range named {
+		switch {
+		case slices.Contains(withheld, message):
+		case slices.Contains(older, message):
+			before = append(before, message)
+		default:
+			after = append(after, message)
+		}
+	}
+	return slices.Concat(before, states, after)
 }
 
 func (c *chooser) groupWithheld() (all []Withheld) {

@@ -20,12 +20,17 @@ WITH breaks AS (
     DELETE FROM order_break
     WHERE handler_id = @handler AND broken_at <= coalesce(@until, now()) AND ` + inSources + `
     RETURNING id
+), repairs AS (
+    UPDATE repair SET broken_at = NULL, review_at = NULL
+    WHERE handler_id = @handler AND broken_at <= coalesce(@until, now()) AND ` + inSources + `
+    RETURNING id
 ), keys AS (
     DELETE FROM stale_key
     WHERE handler_id = @handler AND given_up AND noted_at <= coalesce(@until, now()) AND ` + inSources + `
     RETURNING by_provider
 )
-SELECT (SELECT count(*) FROM breaks) + (SELECT count(*) FROM keys WHERE by_provider)`
+SELECT (SELECT count(*) FROM breaks) + (SELECT count(DISTINCT id) FROM repairs)
+       + (SELECT count(*) FROM keys WHERE by_provider)`
 )
 
 // Dismiss stops reporting a handler's breaks that were found up to a time, or up to now if it is zero. It returns their

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/inboxd/inboxd/internal/core/neweststate"
 	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
@@ -47,6 +48,7 @@ ORDER BY turn, examined_at NULLS FIRST LIMIT @page`
 	reportSuspect = `
 UPDATE order_break
 SET examined_at = now(), resend = @resend, broken_at = coalesce(broken_at, now()),
+    withheld_state = @withheld_state, withheld_reason = @withheld_reason,
     replayed = CASE WHEN broken_at IS NULL THEN @replayed ELSE replayed END
 WHERE ` + isUnchanged
 
@@ -65,6 +67,8 @@ type suspect struct {
 	latest []acceptance // see toResend
 	state  state
 	resend []int64 // set if the order is broken; it may begin with unlisted
+
+	withheld neweststate.Decision // about an overwritten state that an operator's repair doesn't send; may be zero
 }
 
 // state is the result of an examination.
@@ -176,6 +180,8 @@ func (s *suspect) store(batch *pgx.Batch) {
 	case broken:
 		args["resend"] = s.resend
 		args["replayed"] = s.latest[0].IsRepeat
+		args["withheld_state"] = s.withheld.State.Message
+		args["withheld_reason"] = string(s.withheld.Reason)
 		batch.Queue(reportSuspect, args)
 	}
 }

@@ -32,6 +32,8 @@ func (s *suspect) judgeByStates(ctx context.Context, conn pg.Conn, states *provi
 		s.resend = nil
 		return nil
 	}
+
+	s.withheld = firstWithheld(neweststate.DecideAll(facts, neweststate.Request{ByOperator: true}))
 	if s.IsReported {
 		return nil
 	}
@@ -44,4 +46,14 @@ func (s *suspect) judgeByStates(ctx context.Context, conn pg.Conn, states *provi
 		s.state = repairPending
 	}
 	return err
+}
+
+// firstWithheld returns the first decision that waiting won't change to a repair, or a zero one.
+func firstWithheld(decisions []neweststate.Decision) neweststate.Decision {
+	for _, d := range decisions {
+		if d.Reason != neweststate.Send && !d.Reason.IsTemporary() {
+			return d
+		}
+	}
+	return neweststate.Decision{}
 }

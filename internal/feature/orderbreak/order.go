@@ -10,6 +10,7 @@
 //  3. examine.go compares each suspect with the newer messages of its key, as latest.go reads them and by the rules in
 //     resend.go.
 //  4. stale_results.go counts the repairs that have ended, and sends their notice.
+//  5. stale_review.go finds the events that those repairs may have overwritten.
 //
 // report.go and stale_note.go have the facts for the findings, advice.go the messages for an operator's repair, and
 // repair.go the filter of that job.

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/core/neweststate"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
@@ -16,15 +17,21 @@ import (
 const (
 	inSources = `(@sources::bigint[] IS NULL OR source_id = ANY (@sources))`
 
-	// readBreaks reads a handler's replays last, so that they can't hide a break that opens an incident.
+	// readBreaks reads a handler's replays last, so that they can't hide a break that opens an incident. It also has
+	// the breaks that repairs have caused.
 	readBreaks = withHandlers + `
-SELECT h.handler, b.id, b.broken_at, b.replayed, b.resend
-FROM h CROSS JOIN LATERAL (
-    SELECT * FROM order_break WHERE handler_id = h.handler AND resend <> '{}' AND ` + inSources + `
-    ORDER BY replayed, broken_at DESC, id DESC LIMIT @most
+SELECT * FROM (
+    SELECT h.handler, b.id, b.broken_at, b.replayed, b.resend, b.withheld_state, b.withheld_reason, false AS by_repair
+    FROM h CROSS JOIN LATERAL (
+        SELECT * FROM order_break WHERE handler_id = h.handler AND resend <> '{}' AND ` + inSources + `
+        ORDER BY replayed, broken_at DESC, id DESC LIMIT @most
+    ) AS b
+    UNION ALL
+    (SELECT DISTINCT ON (handler_id, id) handler_id, id, broken_at, false, resend, withheld_state, withheld_reason, true
+     FROM repair WHERE broken_at IS NOT NULL AND ` + inSources + ` ORDER BY handler_id, id, broken_at DESC)
 ) AS b
-WHERE @handlers::bigint[] IS NULL OR h.handler = ANY (@handlers)
-ORDER BY b.broken_at DESC, b.id DESC`
+WHERE @handlers::bigint[] IS NULL OR handler = ANY (@handlers)
+ORDER BY broken_at DESC, id DESC`
 
 	readTypes = `SELECT DISTINCT source_id, message_type FROM inbox_message WHERE id = ANY (@ids)`
 
@@ -37,14 +44,16 @@ ORDER BY b.broken_at DESC, b.id DESC`
 // Measure returns the known breaks of order, by handler.
 func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]tally.OrderBreaks, error) {
 	var (
-		handler, late int64
-		at            time.Time
-		replayed      bool
-		resend        []int64
+		handler, late, withheld int64
+		at                      time.Time
+		replayed, byRepair      bool
+		resend                  []int64
+		reason                  neweststate.Reason
 	)
 	all := make(map[int64]tally.OrderBreaks)
 	rows, _ := conn.Query(ctx, readBreaks, pg.Planned, pg.WithReach(within, pgx.StrictNamedArgs{"most": maxCounted}))
-	_, err := pgx.ForEachRow(rows, []any{&handler, &late, &at, &replayed, &resend}, func() error {
+	columns := []any{&handler, &late, &at, &replayed, &resend, &withheld, &reason, &byRepair}
+	_, err := pgx.ForEachRow(rows, columns, func() error {
 		b, known := all[handler]
 		if !known {
 			b.Latest = late
@@ -56,10 +65,18 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 		if slices.Contains(resend, unlisted) {
 			b.TooLong = min(cmp.Or(b.TooLong, late), late)
 		}
+		if b.Withheld == 0 {
+			b.Withheld = withheld
+			b.Obstacle = reason.Explain()
+		}
+		if b.Repair == 0 && byRepair {
+			b.Repair = late
+		}
+
 		b.Count++
 		var fits bool
 		b.Resend, fits = withResent(b.Resend, resend)
-		b.AtLeast = b.Count == maxCounted
+		b.AtLeast = b.Count >= maxCounted
 		b.More = b.More || !fits || b.AtLeast
 		all[handler] = b
 		return nil

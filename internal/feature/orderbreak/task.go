@@ -72,9 +72,11 @@ func (r *Repairer) Turn(ctx context.Context) (time.Duration, error) {
 	unswept, sweepErr := sweep(ctx, r.cfg.Pool, r.checker.sheets)
 	unrepaired, repairErr := r.repairAll(ctx)
 	unexamined, examineErr := examineAll(ctx, r.cfg.Pool, r.checker.sheets)
-	err := errors.Join(sweepErr, repairErr, examineErr, r.reportResults(ctx))
+	reportErr := r.reportResults(ctx)
+	unreviewed, reviewErr := reviewAll(ctx, r.cfg.Pool, r.checker.sheets)
+	err := errors.Join(sweepErr, repairErr, examineErr, reportErr, reviewErr)
 
-	if unswept || unrepaired || unexamined {
+	if unswept || unrepaired || unexamined || unreviewed {
 		return shortestPause, err
 	}
 	return min(max(shortestPause, 50*time.Since(started)), longestPause), err

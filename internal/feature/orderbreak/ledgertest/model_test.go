@@ -25,6 +25,9 @@ type modelApp struct {
 	newest  int  // the place in life of the newest state that it has accepted; 0 for none
 	isStale bool // it has accepted an older event since
 	repairs int
+
+	lingering string // a repair that has timed out, and that it is still working on
+	isHarmed  bool   // it has stored that after a newer state. This allows no repair
 }
 
 // accept returns false for a repair that the rule forbids. Only the first acceptance of an older event makes the app
@@ -35,6 +38,7 @@ func (a *modelApp) accept(event string, isRepair bool) (allowed bool) {
 	case isRepair:
 		allowed = a.isStale && place == a.newest
 		a.isStale = false
+		a.isHarmed = false
 		a.repairs++
 		return allowed
 	case place < a.newest:
@@ -42,8 +46,17 @@ func (a *modelApp) accept(event string, isRepair bool) (allowed bool) {
 	case isState(event):
 		a.newest = place
 		a.isStale = false
+		a.isHarmed = false
 	}
 	return true
+}
+
+// storeLingering lets the app finish a repair that has timed out.
+func (a *modelApp) storeLingering() {
+	if a.lingering != "" && slices.Index(life, a.lingering) < a.newest {
+		a.isHarmed = true
+	}
+	a.lingering = ""
 }
 
 // TestNoRepairStartsAnother lets a subscription's events arrive, fail and return in random order, between the turns of
@@ -57,7 +70,8 @@ func TestNoRepairStartsAnother(t *testing.T) {
 		r.run()
 		repairs += r.app.repairs
 		s.Exec(t, `
-DELETE FROM stale_key; DELETE FROM order_break; UPDATE order_sweep SET swept_to = now(), keys_swept_to = now()`)
+DELETE FROM stale_key; DELETE FROM order_break; UPDATE repair SET broken_at = NULL, review_at = NULL;
+UPDATE order_sweep SET swept_to = now(), keys_swept_to = now()`)
 	}
 	if repairs == 0 {
 		t.Error("no sequence has a repair")
@@ -89,20 +103,27 @@ func (r *modelRun) run() {
 			r.parked = r.parked[1:]
 		case step == 2:
 			r.steps = append(r.steps, "turn")
+			r.app.storeLingering()
 			r.elect(0)
 			r.turn()
 		default:
-			r.attempt(r.random.IntN(4) > 0)
+			isRepair := r.inFlight != nil && r.inFlight.Repair
+			failsOneIn := 4
+			if isRepair {
+				failsOneIn = 2
+			}
+			r.attempt(r.random.IntN(failsOneIn) > 0)
 		}
 	}
 
+	r.app.storeLingering()
 	for range 3 {
 		r.turn()
 		for r.attempt(true) {
 			continue
 		}
 	}
-	if r.app.isStale && r.told() == "" {
+	if (r.app.isStale || r.app.isHarmed) && r.told() == "" {
 		r.t.Errorf("the app is stale, and nobody is told, after %q", r.steps)
 	}
 }
@@ -120,11 +141,14 @@ func (r *modelRun) attempt(accepts bool) bool {
 	c := *r.inFlight
 	r.inFlight = nil
 	r.steps = append(r.steps, fmt.Sprintf("attempt %s, repair %t, accepted %t", r.names[c.Message], c.Repair, accepts))
+	if !accepts && c.Repair {
+		r.MustRecord(r.t, timedOut(c))
+		r.app.lingering = r.names[c.Message]
+		return true
+	}
 	if !accepts {
 		r.MustRecord(r.t, storetest.Permanent(c))
-		if !c.Repair {
-			r.parked = append(r.parked, c)
-		}
+		r.parked = append(r.parked, c)
 		return true
 	}
 

@@ -1,6 +1,7 @@
 package ledgertest_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -28,6 +29,7 @@ type shop struct {
 	notices   []inbox.Notice
 	start     time.Time // the time of the event 0
 	key       string    // of the next events
+	customer  string    // of the next events; "" gives each key its own
 	names     map[int64]string
 }
 
@@ -89,8 +91,9 @@ func (s *shop) event(name string) inbox.Message {
 	}
 	m.EventTime = s.start.Add(after)
 	m.ContentType = "application/json"
-	m.Body = fmt.Appendf(nil, `{"data": {"object": {%s, "customer": "cus_%s"}}}`, object, s.key)
-	m.LookupValues = []inbox.LookupValue{{Key: "{json:data.object.customer}", Value: "cus_" + s.key}}
+	customer := cmp.Or(s.customer, "cus_"+s.key)
+	m.Body = fmt.Appendf(nil, `{"data": {"object": {%s, "customer": %q}}}`, object, customer)
+	m.LookupValues = []inbox.LookupValue{{Key: "{json:data.object.customer}", Value: customer}}
 	return m
 }
 
