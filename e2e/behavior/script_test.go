@@ -321,7 +321,7 @@ func configure(r *run) {
 
 	r.file("export.yaml", r.exit("export").text)
 	r.exit("apply export.yaml --dry-run")
-	r.file("team.yaml", `handlers: [{name: tax, url: "http://$HANDLERS/tax", sources: [shop]}]`)
+	r.file("team.yaml", `handlers: [{name: tax, url: "http://$HANDLERS/tax", sources: [shop], keep_answers: false}]`)
 	for _, flags := range []string{"--dry-run", "", "--dry-run"} {
 		r.cli("apply team.yaml --owner finance --json " + flags)
 	}

@@ -198,7 +198,7 @@ func (s *shop) sendSigned(secret, subscription, status string, want int) {
 	s.sent[subscription] = status
 	created := time.Now().Add(time.Duration(s.events-100) * time.Minute)
 	body := fmt.Appendf(nil, `{"id": "evt_%d", "type": "customer.subscription.updated", "created": %d, `+
-		`"data": {"object": {"object": "subscription", "id": %q, "status": %q}}}`,
+		`"data": {"object": {"object": "subscription", "id": %q, "customer": "cus_%[3]s", "status": %q}}}`,
 		s.events, created.Unix(), subscription, status)
 	if got, _ := rig.PostStripe(s.T, s.in.Instance, s.name, secret, body); got != want {
 		s.Fatalf("the event about %s got %d, want %d", subscription, got, want)

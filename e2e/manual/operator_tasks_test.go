@@ -89,7 +89,7 @@ func TestOperate(t *testing.T) {
 		"inboxd deliveries request":                   {holds: "curl"},
 		"inboxd sources change": {holds: "shop", then: func() {
 			rig.Eventually(t, "the stored messages are indexed", func() bool {
-				return w.Count(t, `SELECT count(*) FROM lookup_value`) == 2
+				return w.Count(t, `SELECT count(*) FROM lookup_indexing WHERE finished_at IS NOT NULL`) == 1
 			})
 		}},
 		"inboxd handlers pause": {holds: "true", then: func() {
