@@ -149,7 +149,7 @@ func TestMessageOfAnEarlierReleaseIsADuplicate(t *testing.T) {
 func TestItemsAreDeliveredAsWhatTheyAre(t *testing.T) {
 	t.Parallel()
 	_, i := startShopWith(t, map[string]any{"items": "json:$", "message_id": "{json:id}"})
-	next := newCollector(t, i, nil)
+	next := newCollector(t, i, map[string]any{"body_form": "item"})
 	for _, tt := range []struct {
 		id, contentType, want string
 		encode                func(string) []byte

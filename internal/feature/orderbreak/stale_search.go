@@ -64,7 +64,7 @@ const (
 	forbidSorts = `SELECT set_config('enable_sort', 'off', true), set_config('enable_incremental_sort', 'off', true)`
 
 	// noteKeys must follow noteSuspects. It notes the keys of the page's suspects, and those whose events the provider
-	// has swapped.
+	// has swapped. The + 0 leaves only the primary key, because an index that begins with the handler has all suspects.
 	noteKeys = `
 WITH accepted AS MATERIALIZED (
     SELECT id, handler_id, source_id, ordering_key, received_at, finished_at, replay_no FROM (` + ledgerPage + `) AS o
@@ -72,7 +72,7 @@ WITH accepted AS MATERIALIZED (
       AND handler_id = ANY (` + orderedHandlers + `)
 ), found AS (
     SELECT handler_id, source_id, ordering_key, id, received_at, finished_at FROM accepted AS o
-    WHERE CASE WHEN EXISTS (SELECT FROM order_break WHERE (id, handler_id) = (o.id, o.handler_id) OFFSET 0)
+    WHERE CASE WHEN EXISTS (SELECT FROM order_break WHERE id = o.id AND handler_id + 0 = o.handler_id OFFSET 0)
                THEN ` + mayMatter + ` END
     UNION ALL
     SELECT k.handler_id, k.source_id, k.ordering_key, k.last_id, recent.received_at, k.finished_at
