@@ -67,7 +67,10 @@ func (c objectCase) run(t *testing.T, w *rig.World, i *rig.Instance, catalog *pr
 	for _, secret := range source.Secrets {
 		secrets = append(secrets, secret.Reveal())
 	}
-	fields := map[string]any{"name": source.Name, "provider": c.Provider, "variant": source.Variant, "secrets": secrets}
+	fields := map[string]any{
+		"name": source.Name, "provider": c.Provider, "variant": source.Variant, "secrets": secrets, "tenant_key": "",
+		"access": rig.OpenURL,
+	}
 	if source.Settings != nil {
 		fields["settings"] = source.Settings
 	}
@@ -82,6 +85,7 @@ func (c objectCase) run(t *testing.T, w *rig.World, i *rig.Instance, catalog *pr
 	})
 	rig.RegisterHandler(t, i, source.Name, app.URL, map[string]any{
 		"sources": []string{source.Name}, "message_types": []string{c.Type}, "latest_only": true, "paused": true,
+		"body_form": "item",
 	})
 
 	states := []objectState{{"1001", "7"}, {"1002", "7"}, {"1001", "7"}}
