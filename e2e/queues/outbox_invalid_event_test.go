@@ -40,7 +40,7 @@ func TestInvalidEvents(t *testing.T) {
 		write("message_type, ordering_key, body, biz_key",
 			"'third', "+key+", '{}', repeat('x', 600) || coalesce("+key+", '')")
 		write("message_type, ordering_key, body", "'"+longType+"', "+key+", '{}'")
-		write("message_type, ordering_key, body", "'body', "+key+", convert_to(repeat('x', 2000000), 'UTF8')")
+		write("message_type, ordering_key, body", "'body', "+key+", convert_to(repeat('x', 5000000), 'UTF8')")
 		write("message_type, ordering_key, body, headers", "'headers', "+key+
 			", '{}', (SELECT jsonb_object_agg(n, md5(n::text)) FROM generate_series(1, 50000) AS n)")
 		write("message_type, ordering_key, body, retry_count, next_retry_time",

@@ -254,7 +254,7 @@ func TestSomeItemsDiffer(t *testing.T) {
 		"name": "debits", "provider": "gocardless", "secrets": []string{rig.ShopSecret},
 	}, nil)
 	books := newTaker(t)
-	rig.RegisterHandler(t, i, "books", books.URL, nil)
+	rig.RegisterHandler(t, i, "books", books.URL, map[string]any{"body_form": "item"})
 	post := func(events string) []string {
 		t.Helper()
 		request := rig.ShopRequest(t.Context(), i.Public, "", []byte(`{"events":`+events+`}`))

@@ -527,7 +527,7 @@ func TestItemsOfOneRequest(t *testing.T) {
 			"signature": map[string]any{"in": "header:X-Signature"}, "items": "json:events", "message_id": []string{"{json:id}"},
 		},
 	}, nil)
-	rig.RegisterHandler(t, i, "books", handler.URL, nil)
+	rig.RegisterHandler(t, i, "books", handler.URL, map[string]any{"body_form": "item"})
 	body := []byte(`{"events":[ {"id":"a", "n":1.0},{"id":"b"} , {"id":"a","n":2}]}`)
 	status, header, err := rig.PostShop(t.Context(), &http.Client{}, i.Public, "ignored", body)
 	if err != nil || status != http.StatusOK {
