@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"testing"
 
+	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/testing/long"
 )
@@ -82,7 +84,7 @@ func (r *storyRun) awaitRest() {
 	r.awaitNone(unparked + ` UNION ALL SELECT FROM job WHERE status = 'running'`)
 }
 
-// advice returns the command of the finding order_broken, by handler.
+// advice returns the last command of the finding order_broken, by handler. That one includes the facts.
 func (r *storyRun) advice() map[string]string {
 	if err := r.RunTask(r.t, "order_breaks"); err != nil {
 		r.t.Fatal(err)
@@ -90,10 +92,30 @@ func (r *storyRun) advice() map[string]string {
 	commands := map[string]string{}
 	for _, f := range r.Findings(r.t) {
 		if f.Kind == "order_broken" {
-			commands[rig.OrEmpty(f.Handler)] = f.Commands[0]
+			commands[rig.OrEmpty(f.Handler)] = f.Commands[len(f.Commands)-1]
 		}
 	}
 	return commands
+}
+
+// replayWithheld replays the events that a handler's repair withholds, as an operator would after checking them. Here
+// the object's newest event is then one that the handler has never accepted.
+func (r *storyRun) replayWithheld(handler string) {
+	var plan client.JobPlan
+	filter := fields{"handler": handler, "out_of_order": true, "message_type": rareType}
+	r.Call(r.t, http.MethodPost, "/jobs", fields{"action": "replay", "filter": filter, "dry_run": true}, &plan)
+
+	var messages []string
+	for _, w := range plan.Withheld {
+		if w.Reason != "not_newest" {
+			r.t.Errorf("%s: the messages %q are withheld, because %s", handler, w.Messages, w.Detail)
+		}
+		messages = append(messages, w.Messages...)
+	}
+	if len(messages) > 0 {
+		filter = fields{"handler": handler, "status": "DONE", "messages": messages}
+		r.Call(r.t, http.MethodPost, "/jobs", fields{"action": "replay", "filter": filter}, nil)
+	}
 }
 
 // judge follows the advice once. An object counts as reported if that sends one of its events.
@@ -104,6 +126,10 @@ func (r *storyRun) judge() {
 	for _, app := range apps {
 		before[app] = app.states()
 	}
+	for handler := range r.advice() {
+		r.replayWithheld(handler)
+	}
+	r.awaitRest()
 	for _, command := range r.advice() {
 		r.Shell(r.t, command)
 	}

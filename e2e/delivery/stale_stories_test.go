@@ -99,7 +99,7 @@ func (s *story) post(object, status int) {
 	id := fmt.Sprintf("evt_%d_%d", object, version)
 	s.app.reject(id, status)
 	body := fmt.Appendf(nil, `{"id": %q, "type": %q, "created": %d, "number": %d, "version": %d,
-		"data": {"object": {"id": "sub_%[4]d", "object": "subscription"}}}`,
+		"data": {"object": {"id": "sub_%[4]d", "object": "subscription", "customer": "cus_%[4]d"}}}`,
 		id, pickFrom(s.random, usualType, usualType, rareType), 1700000000+60*version, object, version)
 	if _, header := rig.PostStripe(s.t, s.Instance, s.name, storySecret, body); header.Get("Inbox-Message") != "" {
 		s.messages = append(s.messages, header.Get("Inbox-Message"))

@@ -163,11 +163,12 @@ func (f Facts) acceptedStates() (newest []Event) {
 
 // lateAfter returns the older events that may have overwritten a state at the handler.
 func (f Facts) lateAfter(state Event, r Request) (late []Event) {
-	// The handler also has the state from each event of the object that is as new. It may ignore a twin's type.
+	// The handler also has the state from each event of the object that is as new. It may ignore a twin's type, and
+	// an operator who sends a fact again doesn't rely on that either.
 	restoredAt := state.AcceptedAt
 	for _, e := range f.Events {
 		isAsNew := e.hasObjectOf(state) && (f.compare(e, state) > 0 || reportOneChange(e, state))
-		if isAsNew && !areTwins(e, state) && e.AcceptedAt.After(restoredAt) {
+		if isAsNew && !areTwins(e, state) && !r.sendsAgain(e) && e.AcceptedAt.After(restoredAt) {
 			restoredAt = e.AcceptedAt
 		}
 	}

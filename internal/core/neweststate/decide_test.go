@@ -242,6 +242,10 @@ func TestDecide(t *testing.T) {
 			events:  []event{with(own(1, "paused", 20, 29), paused), with(own(2, "updated", 20, 30), paused)},
 			request: request{ByOperator: true, Again: []int64{1}}, want: neweststate.Send,
 		},
+		"the object's newer fact that an operator sends again": {
+			events:  []event{late, own(2, "updated", 20, 30), own(3, "paused", 110, 111)},
+			request: request{ByOperator: true, Again: []int64{3}}, want: neweststate.Send,
+		},
 		"a newer fact that an operator sends again": {
 			events:  []event{late, newest, invoice(3, 60, 61)},
 			request: request{ByOperator: true, Again: []int64{3}}, want: neweststate.Send,
