@@ -146,7 +146,7 @@ var (
 	// readSources also runs while a migration waits. If the table lacks a column that was added after schema 65, its
 	// name refers to the default in added.
 	readSources = `
-SELECT stored.* FROM (SELECT false AS keep_path) AS added,
+SELECT stored.* FROM (SELECT false AS keep_path, false AS safe_defaults, '{}'::text[] AS indexed_sheet_keys) AS added,
 LATERAL (SELECT ` + sourceColumns + ` FROM source WHERE deleted_at IS NULL) AS stored
 ORDER BY stored.name`
 
