@@ -471,7 +471,7 @@ func (s *server) checkConfig(ctx context.Context, before, source *inbox.Source) 
 		return nil
 	}
 
-	areEnteredLater := slices.Contains(source.Secrets, storedSecret)
+	areEnteredLater := slices.ContainsFunc(source.Secrets, isMissing)
 	if before == nil && !areEnteredLater {
 		if err := connect.CheckSecrets(s.cfg.Catalog, source); err != nil {
 			return orInvalid(err)
