@@ -5,8 +5,8 @@ import "slices"
 // IsRestored reports whether a late acceptance needs nothing further. overwritten are the messages that the handler
 // had accepted before it, and that came later.
 //
-// That is so if the handler has accepted their subscription's newest state since, whoever has sent it. A state doesn't
-// restore a fact of the late event's own object, such as an invoice's payment.
+// It is true if the handler has accepted their subscription's newest state afterwards, from a repair or an operator's
+// replay. A state doesn't restore a fact of the late event's own object, such as an invoice's payment.
 func (f Facts) IsRestored(message int64, overwritten []int64) bool {
 	late, isKnown := f.event(message)
 	if !isKnown {
