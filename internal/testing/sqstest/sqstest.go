@@ -58,6 +58,10 @@ var (
 				"-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g", "-XX:-UsePerfData", // as in kafkatest
 				"-Drest-sqs.bind-hostname=127.0.0.1", "-Drest-sqs.bind-port=" + port,
 				"-Dpekko.loglevel=WARNING", "-Dpekko.http.server.request-timeout=5m", // a busy machine must not cause a 503
+				// While a poll waits at a blocked FIFO group, the queue's actor sends itself messages without a pause. In
+				// the default pool, a few such queues keep all requests waiting. One thread serves everything in turn.
+				"-Dpekko.actor.default-dispatcher.executor=thread-pool-executor",
+				"-Dpekko.actor.default-dispatcher.thread-pool-executor.fixed-pool-size=1",
 				"-Daws.region=" + Region, "-Daws.accountId=" + Account, "org.elasticmq.server.Main",
 			}
 		})
