@@ -39,8 +39,13 @@ type passingApp struct {
 func newPassingApp(t *testing.T) *passingApp {
 	t.Helper()
 	t.Parallel()
+	return newPassingAppIn(t, storetest.New(t))
+}
+
+func newPassingAppIn(t *testing.T, f *storetest.Fixture) *passingApp {
+	t.Helper()
 	a := &passingApp{
-		Fixture: storetest.New(t), t: t, names: map[int64]string{}, runs: map[string]int{},
+		Fixture: f, t: t, names: map[int64]string{}, runs: map[string]int{},
 		backoff: inbox.Backoff{Base: 5 * time.Second, Cap: time.Hour},
 	}
 	a.Exec(t, `UPDATE handler SET pass_rejected = true, updated_at = now() - interval '1 year'`) // rows age, it doesn't

@@ -12,6 +12,7 @@ import (
 	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
+	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 func TestPassRejected(t *testing.T) {
@@ -344,8 +345,10 @@ UPDATE lane SET head = 3, next = 2`)
 
 // TestADecisionReadsFewRows: a key with a rejected type collects thousands of passed deliveries.
 func TestADecisionReadsFewRows(t *testing.T) {
+	t.Parallel()
 	const passed = 6500
-	a := newPassingApp(t)
+	// On the shared server, another test's open transaction would keep dead index entries, which count as rows read.
+	a := newPassingAppIn(t, storetest.Open(t, pgtest.Cluster(t, map[string]string{"autovacuum": "off"}).URL("")))
 	a.backoff.Base = time.Hour
 	a.send("a1? a2")
 	a.wait(time.Minute) // so the plans are cached while the table is nearly empty
