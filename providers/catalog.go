@@ -338,6 +338,9 @@ func (c *Catalog) Configure(src *inbox.Source) (*Verifier, error) {
 	if err != nil {
 		return nil, err
 	}
+	if queue, err := inbox.ParseQueueURL(src.Queue); err == nil {
+		configured.topic = queue.Query.Get("topic")
+	}
 	configured.check(r)
 	v := configured.compile(r, src.Secrets, c.remote)
 	if len(r.errs) > 0 {

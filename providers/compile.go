@@ -17,6 +17,7 @@ type compiler struct {
 	wanted scanPlan // the values to extract from a message's or request's body
 	config map[string][]string
 	named  map[string][]string // additional secrets, by name
+	topic  string
 
 	payload     *payloadSpec
 	readPayload textReader
@@ -36,7 +37,7 @@ type compiler struct {
 
 // compile turns the spec into a Verifier. It records mistakes in r, and returns nil if there are any.
 func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *Verifier {
-	b := &compiler{config: s.configValues(), named: map[string][]string{}, payload: &s.payload}
+	b := &compiler{config: s.configValues(), named: map[string][]string{}, topic: s.topic, payload: &s.payload}
 	ring := s.keyring(r, b, secrets)
 	ring.remote = remote
 	if len(r.errs) > 0 {

@@ -36,6 +36,7 @@
 //	url:without_port                the URL without its port
 //	url:decoded                     the URL with the characters :/?@!$'()*,; unescaped
 //	config:name                     a value that the source sets under config
+//	topic                           the Kafka topic that the source reads; only in conditions
 //	secret                          the secret being tried; only in signed of the scheme digest
 //	sha256:PLACE  crc32:PLACE       a checksum, in lower-case hex and in decimal respectively
 //	trim:PLACE  lower:PLACE         the text without surrounding white space; the text in lower case

@@ -36,6 +36,7 @@ const (
 	inPath     placeKind = "path"
 	inURL      placeKind = "url"
 	inConfig   placeKind = "config"
+	inTopic    placeKind = "topic"          // the Kafka topic that the source reads
 	ofHeaders  placeKind = "headers_listed" // the values of the headers that a pair lists
 	inSecret   placeKind = "secret"
 	inOpened   placeKind = "opened" // in the document that the scheme decrypted or took from a token
@@ -60,7 +61,7 @@ var (
 	}
 	requiredPlaces = []placeKind{
 		inHeader, inQuery, inForm, inJSON, inPayload, inOpened, inPair, inMethod,
-		inPath, inURL, inConfig, ofSHA256, ofTrim, ofLower,
+		inPath, inURL, inConfig, inTopic, ofSHA256, ofTrim, ofLower,
 	}
 	identityPlaces = []placeKind{
 		inHeader, inQuery, inForm, inJSON, inEvent, inPayload, inOpened, ofSHA256, ofTrim, ofLower, ofBasename,
@@ -123,7 +124,7 @@ func parsePlace(text string, allowed []placeKind) (place, error) {
 			return place{}, errors.New("url may be followed by :with_port, :without_port or :decoded")
 		}
 		return p, nil
-	case inBody, inMethod, inPath, formSorted, isFresh:
+	case inBody, inMethod, inPath, inTopic, formSorted, isFresh:
 		if named {
 			return place{}, fmt.Errorf("%s takes no name", kind)
 		}
@@ -288,6 +289,8 @@ func (p place) compile(b *compiler) textReader {
 	case inConfig:
 		text, ok := only(b.config[p.name])
 		return func(*requestState) (string, bool) { return text, ok }
+	case inTopic:
+		return func(*requestState) (string, bool) { return b.topic, b.topic != "" }
 	case inSecret:
 		return func(c *requestState) (string, bool) { return string(c.secret), len(c.secret) > 0 }
 	case inOpened:

@@ -106,7 +106,7 @@ func (s *spec) isSigned(p place) bool {
 // isSignedDirectly reports whether every template under signed covers the place.
 func (s *spec) isSignedDirectly(p place) bool {
 	switch p.operand().kind {
-	case inOpened, inConfig, isFresh, inMethod, inPath: // the sender can't choose these
+	case inOpened, inConfig, inTopic, isFresh, inMethod, inPath: // the sender can't choose these
 		return true
 	}
 	return len(s.signed) > 0 && s.signature.signsTemplates() && !slices.ContainsFunc(s.signed, func(t template) bool {

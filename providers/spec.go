@@ -17,6 +17,7 @@ type spec struct {
 	secrets   []secretSpec // the source's secrets; the first is entered without its name
 	configs   []configSpec
 	config    map[string][]string // the source's config values
+	topic     string              // the Kafka topic that the source reads, or ""
 	signature signatureSpec
 	signed    []template
 	unsigned  bool // the vendor signs no body

@@ -20,7 +20,7 @@ import (
 // newTopics starts a Kafka with the topics in and out. The client writes to in and reads out.
 func newTopics(t *testing.T) (url string, c *kgo.Client) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "in", "out"))
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "in", "out", outboxTopic))
 	if err != nil {
 		t.Fatal(err)
 	}

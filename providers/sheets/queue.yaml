@@ -11,7 +11,7 @@ facts:
     - Anyone who can write to the queue can send messages. The broker controls access, not inboxd.
     - >-
       A message that is published twice has a different position in the queue. It is a duplicate only if it has an id,
-      a UUID in a header such as eventId, or the form of Debezium's outbox events. Otherwise, read an id from the body.
+      or is in a topic of Debezium's outbox router. Otherwise, name the header or field that has the event's id.
   sources: [cloudevents/spec, "debezium.io, Outbox Event Router"]
 
 variants:
@@ -21,39 +21,22 @@ variants:
     message_id:
       - fields: [header:Ce-Source, header:Ce-Id]
       - fields: ["cloudevent:source", "cloudevent:id"]
-      # A loss is worse than a repeat. So a UUID counts only on evidence that it names the event, and not an object
-      # whose states may repeat. Here the evidence is the header's name.
-      - text: "{header:Event-Id|Event_id|Eventid|X-Event-Id|Message_id|Messageid|X-Message-Id}"
-        # Only the position, RabbitMQ's counts of redeliveries, Debezium's context and the trace may differ.
-        apart:
-          - sha256:body
-          - "headers_except:Message-Id|Queue-Position|X-Delivery-Count|X-Acquired-Count|__debezium.context.*|\
-            Traceparent|Tracestate|B3|X-B3-*|Uber-Trace-Id|X-Datadog-*|X-Amzn-Trace-Id"
-        when:
-          # The quotes are from a converter that writes headers as JSON. A UUID has a version, unlike an unset one.
-          - value: "{header:Event-Id|Event_id|Eventid|X-Event-Id|Message_id|Messageid|X-Message-Id}"
-            matches: '(?i)"?[0-9a-f]{8}-[0-9a-f]{4}-[1-9a-f][0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}"?'
-          - value: "{header:Event-Id|Event_id|Eventid|X-Event-Id|Message_id|Messageid|X-Message-Id}"
-            outside: "[[{header:Ordering-Key}]] [[{header:Routing-Key}]]"
-          # The drivers use the position as Message-Id if the producer has set none.
-          - when: [{value: "{header:Message-Id}", present: true}]
-            value: "{header:Message-Id}"
-            equals: "{header:Queue-Position}"
-      # Here it is the form of Debezium's outbox router: a Kafka record whose key names the object, and whose header id
-      # names something else.
+      # Debezium's outbox router puts the event's UUID into the header id. Only its topic shows that it is the producer.
+      # Elsewhere such a UUID may name an object, and the third of its states on, off, on would look like a repeat.
       - text: "{header:Id}"
+        # Only the position, Debezium's context and the trace may differ.
         apart:
           - sha256:body
-          - "headers_except:Message-Id|Queue-Position|X-Delivery-Count|X-Acquired-Count|__debezium.context.*|\
+          - "headers_except:Message-Id|Queue-Position|__debezium.context.*|\
             Traceparent|Tracestate|B3|X-B3-*|Uber-Trace-Id|X-Datadog-*|X-Amzn-Trace-Id"
         when:
+          - {value: "{topic}", matches: '(.*[._-])?outbox\.event\..+'}
+          # The quotes are from a converter that writes headers as JSON. A UUID has a version, unlike an unset one.
           - value: "{header:Id}"
             matches: '(?i)"?[0-9a-f]{8}-[0-9a-f]{4}-[1-9a-f][0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}"?'
-          - {value: "{header:Id}", outside: "{header:Ordering-Key} {trim:body}"}
+          - {value: "{header:Id}", outside: "{header:Ordering-Key}"}
+          # The driver uses the position as Message-Id if the producer has set none.
           - {value: "{header:Message-Id}", equals: "{header:Queue-Position}"}
-          # Only Kafka has a partition and an offset, and no routing key.
-          - {value: "{header:Queue-Position}", matches: '[^/]+/\d+/\d+(/-?\d+)?'}
-          - {value: "{header:Routing-Key}", present: false}
       - "{header:Message-Id}"
 default: event-ids
 unnamed: original
