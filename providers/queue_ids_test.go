@@ -51,6 +51,7 @@ func TestRepeatsInAnOutboxTopic(t *testing.T) {
 	}{
 		"Debezium's repeat":  {event + " type=Paid", "", true},
 		"another trace":      {event, "traceparent=1 x-b3-spanid=1", true},
+		"other tracers":      {event, "sentry-trace=1 baggage=1 sw8=1 X_INSTANA_T=1 dd-pathway-ctx-base64=1", true},
 		"another run":        {event + " __debezium.context.runId=1", "__debezium.context.runId=2", true},
 		"no body":            {event + " body=", "", true},
 		"a UUID in the body": {event + " body=" + quoted, "", true},

@@ -28,7 +28,8 @@ variants:
         apart:
           - sha256:body
           - "headers_except:Message-Id|Queue-Position|__debezium.context.*|\
-            Traceparent|Tracestate|B3|X-B3-*|Uber-Trace-Id|X-Datadog-*|X-Amzn-Trace-Id"
+            Traceparent|Tracestate|B3|X-B3-*|Uber-Trace-Id|X-Datadog-*|X-Amzn-Trace-Id|Baggage|Sentry-Trace|Newrelic|\
+            Elasticapmtraceparent|Sw8*|Dd-Pathway-*|X-Dynatrace|Dtdtracetaginfo|X_instana_*|Ot-Tracer-*"
         when:
           - {value: "{topic}", matches: '(.*[._-])?outbox\.event\..+'}
           # The quotes are from a converter that writes headers as JSON. A UUID has a version, unlike an unset one.
