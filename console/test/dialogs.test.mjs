@@ -84,7 +84,8 @@ test('each dialog of a retry says that the app may have done the work, only if i
   const unclear = [200, '', { 'Inbox-Result': 'permanent' }]
   const crm = await handler(t, r => (r.body.includes('slow') ? never : r.body.includes('odd') ? unclear : 422))
   const settings = { sources: ['shop'], backoff_base: '1h', permanent_statuses: [422], breaker_failures: 0 }
-  await inboxd.call('POST', '/handlers', { name: 'crm', url: crm.url, timeout: '3s', ...settings })
+  // The default order would try the slow delivery again early, and a dialog doesn't count one that is in flight.
+  await inboxd.call('POST', '/handlers', { name: 'crm', url: crm.url, timeout: '3s', ordering: 'none', ...settings })
   for (const type of ['slow', 'bad', 'odd']) await post(inboxd, { id: type, type })
   const deliveries = async status => (await inboxd.call('GET', '/deliveries?source=shop&status=' + status)).items
   const [slow] = await until(async () => (await deliveries('FAILED')).length === 1 && deliveries('FAILED'))

@@ -128,7 +128,7 @@ test('the list shows the health of each handler', async t => {
   let fixed = false
   const flaky = await handler(t, () => (fixed ? 202 : [500, 'come back later']))
   // The dialog counts once, and would miss a delivery that is just being tried again.
-  await register('flaky', { url: flaky.url, backoff_base: '1h' })
+  await register('flaky', { url: flaky.url, backoff_base: '1h', ordering: 'none' })
   // One failure could be the message's fault.
   for (const id of ['again', 'and again']) await post(inboxd, { id, type: 'invoice.paid' })
   await until(() => flaky.received.length > 1)
