@@ -197,6 +197,8 @@ func TestRotatedCredentials(t *testing.T) {
 					return s.Count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 'order.changed'`) == events
 				})
 				rig.Eventually(t, "the instance listens", func() bool {
+					// A quiet listener's last statement is a ping. Its successor logs in, and shows its LISTEN.
+					s.Exec(t, `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app' AND query = '-- ping'`)
 					return s.Count(t, `SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'LISTEN %'`) > 0
 				})
 			}
