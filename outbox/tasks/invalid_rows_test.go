@@ -229,7 +229,7 @@ func TestUnreadableText(t *testing.T) {
 // statistics show an empty table.
 func TestNewTasksAlone(t *testing.T) {
 	t.Parallel()
-	s := newService(t)
+	s := quietService(t)
 	s.write(t, "", "first")
 	r := s.relay(t, "one").lead(t)
 	claims, _ := r.claim(t, inbox.PlainTasks, 1, time.Time{})

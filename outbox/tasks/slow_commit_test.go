@@ -12,7 +12,8 @@ import (
 	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
-// quietService has a server of its own, on which only the test ends transactions.
+// quietService has a server of its own, on which only the test ends transactions. A test that counts the rows read
+// needs it, because the end of any transaction can make a relay scan again.
 func quietService(t *testing.T) *service {
 	t.Helper()
 	return openService(t, pgtest.Cluster(t, map[string]string{"autovacuum": "off"}).URL(""))

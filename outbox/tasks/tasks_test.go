@@ -454,7 +454,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 // not the backlog.
 func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 	t.Parallel()
-	s := newService(t)
+	s := quietService(t)
 	run := func(statement string) {
 		t.Helper()
 		if _, err := s.Exec(t.Context(), statement); err != nil {
@@ -491,7 +491,7 @@ func TestClaimAfterAnalyzeDuringInsert(t *testing.T) {
 // read only their own tasks.
 func TestBacklogAfterVacuumOfNothing(t *testing.T) {
 	t.Parallel()
-	s := newService(t)
+	s := quietService(t)
 	s.write(t, "", "first")
 	r := s.relay(t, "one")
 	claims, _ := r.claim(t, inbox.PlainTasks, 1, time.Time{})
@@ -530,7 +530,7 @@ FROM pg_stat_user_indexes WHERE relname = 'outbox_task'`).Scan(&read)
 // While an old transaction prevents the removal of dead rows, a claim from its lower bound reads none of them.
 func TestClaimsBesideAnOldSnapshot(t *testing.T) {
 	t.Parallel()
-	s := newService(t)
+	s := quietService(t)
 	old, err := s.BeginTx(t.Context(), pgx.TxOptions{IsoLevel: pgx.RepeatableRead})
 	if err != nil {
 		t.Fatal(err)
