@@ -82,8 +82,11 @@ func newApp(t *testing.T, instances int, answer answerFunc) *app {
 }
 
 func emptyApp(t *testing.T) *app {
+	// Concurrent senders dial spare connections. inboxd closes one that has had no request for 10 s, and a POST that
+	// takes it at that moment gets EOF. So the sender closes it first.
+	transport := &http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: 5 * time.Second}
 	return &app{
-		t: t, sender: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16}},
+		t: t, sender: &http.Client{Transport: transport},
 		versions: map[string]int{}, newest: map[string]int{}, state: map[string]int{},
 		sentAt: map[string]time.Time{}, doneAt: map[string]time.Time{}, calls: map[string][]time.Time{},
 	}
