@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/network"
 )
 

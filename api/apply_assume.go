@@ -3,7 +3,7 @@ package api
 import (
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A dry run of an unchanged file must find no differences, although it compares no secrets. So where an entry has a

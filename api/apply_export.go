@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // storedSecret stands for a secret that is stored and can't be shown.

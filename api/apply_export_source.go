@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // exportedSource returns an entry that gives the same source on an empty database. So it also names the settings that

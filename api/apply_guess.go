@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A dry run that compares a secret in an entry with a stored one can test a guess. Only an admin without a scope gets

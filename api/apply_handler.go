@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // applyHandler creates a handler, or changes it to what the entry says.

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/feature/affected"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A new name in a file is a new source or handler, but the app is the same. With the defaults of a new one, that app

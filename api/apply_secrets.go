@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // withStored returns a list of secrets with the stored ones in place of ***.

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 	"github.com/inboxd/inboxd/internal/feature/connect"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // applySource creates a source, or changes it to what the entry says.

@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // entryStore is the store as an operation sees it while a handler's entry is applied.

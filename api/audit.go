@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/optional"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // AuditStore reads the audit log.

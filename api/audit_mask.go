@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // maskAudited masks the secrets in the URLs of an audited source or handler. An earlier release wrote them unmasked,

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // An app that gets a batch in another form may answer 200 and act on nothing. So no default changes that in silence.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // dryRun runs a change of a source or handler on a store that keeps nothing, and returns its response. It probes no

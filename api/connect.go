@@ -8,9 +8,9 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/feature/connect"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ConnectProvider handles POST /connect.

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // toCredentials converts the credentials of a request. It returns nil for an empty object.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // droppedCredentialsWarnings names what a handler's new credentials lack, because the caller may have meant to add to

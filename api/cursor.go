@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A cursor contains a position and a checksum of the list and the filter. The token's reach isn't part of

@@ -6,9 +6,9 @@ import (
 	"math"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/core/optional"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ListDeliveries handles GET /deliveries.

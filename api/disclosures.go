@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // newDisclosures returns the warnings of asprovider.Builder.Disclosures that a change has added. Every operation that

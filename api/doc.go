@@ -8,6 +8,8 @@
 // An operation is a method in the file of its subject, and its comment names the route, such as "GET /messages". A
 // check of settings that depend on each other has the setting's name, as keep_path.go has. The files apply*.go apply a
 // configuration file in one transaction, and the files *_restrictions.go say what a limited token may not set.
+//
+// It is a part of the server, and promises nothing to other programs. They use the package client.
 package api
 
 //go:generate sh ../tools/generate-from-openapi

@@ -1,6 +1,6 @@
 package api
 
-import "github.com/inboxd/inboxd/inbox"
+import "github.com/inboxd/inboxd/internal/inbox"
 
 // Permissions returns each operation's required role, and whether the operation accepts scoped tokens.
 func Permissions() (roles map[string]inbox.Role, scoped map[string]bool) {

@@ -1,8 +1,8 @@
 package api
 
 import (
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // keepsAlertURL reports whether an entry for an alert handler refers to the stored URL. Only the host is compared,

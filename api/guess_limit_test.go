@@ -14,7 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestGuesses checks that an address with too many unknown tokens gets 429 without a database query. Other addresses

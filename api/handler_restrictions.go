@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 const needsFullScope = " That needs a token for all sources and handlers, but this token is limited to some of them."

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/connect"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // describeNewHandler returns what the app of a new handler will get, and the warnings that POST /connect has about

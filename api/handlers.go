@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ListHandlers handles GET /handlers.

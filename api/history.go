@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // LedgerStore reads history: attempts, outcomes, the timeline of a message, and the messages with a given key.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // addIncidents adds incidents with the ids 1 to 6 to twoTenants. The first is closed.

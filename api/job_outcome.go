@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // RetryStore is an optional extension of Store that reports the results of retries and replays. If the Store doesn't

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestJobOutcomeRespectsScope: a token sees the failures of its own job, and only while the handler is in its scope.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/counted"
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // This file has the job that restores a handler's order, and the alternative to it.

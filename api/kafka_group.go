@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // checkKafkaGroup refuses a new source that names no consumer group, or that would share a topic within its group. The

@@ -1,6 +1,6 @@
 package api
 
-import "github.com/inboxd/inboxd/inbox"
+import "github.com/inboxd/inboxd/internal/inbox"
 
 // checkKeepPath refuses keep_path if the provider's signature covers the URL.
 func (s *server) checkKeepPath(source *inbox.Source) error {

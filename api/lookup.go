@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/feature/lookup"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // LookUp handles GET /lookup.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A handler must not deliver a source's messages to that same source. They would count as delivered although no app has

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 const giveWholeURL = "Give the whole URL, with each *** replaced by its secret"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/audience"
 )
 

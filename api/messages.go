@@ -10,8 +10,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/webhookid"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func TestMessagesAndDeliveries(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // checkEnteredParts checks a source except for the secrets that have not been entered yet.

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // some returns a pointer to value. It returns nil for the zero value, so that the response omits the field.

@@ -12,7 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
 // TestBrokenDatabaseConnection checks that a broken database connection isn't reported as a truncated request body.

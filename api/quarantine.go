@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/counted"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // QuarantineStore reads and deletes refused requests.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/filters"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ReplayMessage handles POST /messages/{id}/replay.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // partlyFailed returns the path that replays a message which is DONE at books, parked at ledger and FAILED at mail.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // asTeam returns the gateway with an admin token for the names pay-*.

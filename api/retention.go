@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // retentionChange returns a source's retention after a request, or the request's mistake.

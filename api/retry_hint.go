@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A replay and a retry leave FAILED deliveries alone unless they are told otherwise. So errors and empty results name

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/risks"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // risksOf returns the risks of sending deliveries of one message again. With failed, they are retried.

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/connect"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ListSafeguards handles GET /safeguards.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ReachStore resolves a token's scope (name patterns) to its reach (the ids of sources and handlers).

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // twoTenants is a gateway with two tenants. The first has the source shop and the handler books, and mine has an admin

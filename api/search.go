@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/core/optional"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // maxSearches limits concurrent searches per instance, because each search reads payloads and can use a whole CPU

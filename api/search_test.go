@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestFindMessages checks text search, several statuses, both sort orders, and each message's status per handler.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // SecretNamer is an optional extension of Checker. A source of some providers has additional secrets, which don't

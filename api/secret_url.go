@@ -6,8 +6,8 @@ import (
 	"crypto/rand"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // generatePathToken gives a new source a path token if anybody could feed it, and returns that token or "". An apply

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // SecretAdvisor is an optional extension of Checker. It finds secrets that are valid but look wrong, such as

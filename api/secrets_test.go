@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func TestSourceSecrets(t *testing.T) {

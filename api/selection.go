@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/core/filters"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // maxSelected is how many messages a filter may name.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // memorySessions stores the sessions of a read-only instance, whose database may be a standby. The sessions are lost

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // applySettings copies the fields of a request body into the settings with the same names. Omitted fields leave their

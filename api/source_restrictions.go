@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // checkSourceKind refuses an outbox or queue source if the token is limited. The source's URL could point to any

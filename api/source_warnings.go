@@ -3,7 +3,7 @@ package api
 import (
 	"regexp"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // noRetries matches the fact retries of a provider that doesn't resend a request after a 503.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // pastedQueueAdvice continues a sentence about a field that has an ARN or a queue URL as AWS shows it. It returns ""

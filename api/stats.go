@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/optional"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // StatsStore reads statistics. Its methods must stay fast regardless of the number of rows.

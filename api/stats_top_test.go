@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // threeHandlers returns a gateway whose two messages are done at a, wait at b, and are parked at c.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Store is the database interface of the API. Its methods return the errors of package inbox.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TailStore reads the events for GET /tail. Each read is short, and no connection or transaction stays open between

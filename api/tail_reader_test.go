@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ticker is a store that has a new event for each poll.

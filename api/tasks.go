@@ -3,8 +3,8 @@ package api
 import (
 	"context"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/outboxreader"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Tasks gives access to the tasks in a service's outbox.

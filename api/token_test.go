@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // as creates a token and returns a gateway that sends it.

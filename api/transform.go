@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TransformConfig is what the API needs for handlers whose bodies inboxd builds.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/api"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestVariantOfSourceWithoutOne creates and changes sources that specify no variant. Sentry's default variant has

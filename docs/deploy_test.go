@@ -146,8 +146,8 @@ func sources(t *testing.T) string {
 	t.Helper()
 	var code strings.Builder
 	for _, folder := range []string{
-		"doctor", "inbox", "ingest", "internal/feature/health", "internal/lib/periodic", "leader", "processor",
-		"providers", "relay",
+		"ingest", "processor", "providers", "internal/feature/health", "internal/inbox", "internal/lib/periodic",
+		"internal/part/doctor", "internal/part/leader", "internal/part/relay",
 	} {
 		files, err := filepath.Glob("../" + folder + "/*.go")
 		if err != nil {

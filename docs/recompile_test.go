@@ -21,7 +21,7 @@ func TestLargePackagesAreNotRecompiled(t *testing.T) {
 		compiled, tested, _ := strings.Cut(strings.TrimSuffix(line, ".test]\n"), " [")
 		switch compiled {
 		case tested:
-		case "api", "client", "gateway", "postgres", "providers":
+		case "api", "client", "internal/gateway", "internal/part/postgres", "providers":
 			t.Errorf("Go compiles %s again for the tests of %s; put all of them in its _test package", compiled, tested)
 		}
 	}

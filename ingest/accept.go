@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"net/textproto"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
 )
 

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/spool"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/network"
 	"github.com/inboxd/inboxd/internal/lib/spans"
 	"github.com/inboxd/inboxd/internal/lib/tally"

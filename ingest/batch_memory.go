@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/spans"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/providers"

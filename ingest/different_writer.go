@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 var errDifferentRefused = fmt.Errorf("%w: can't quarantine a request with a different body", inbox.ErrUnavailable)

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // largeBytes is the size above which a submission is committed separately, so that other submissions don't wait for

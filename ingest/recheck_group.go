@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A Recheck reads and stores requests in groups, because a transaction for each would cost several times as much as

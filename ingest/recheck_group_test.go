@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/providers"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 var errRoutingFull = fmt.Errorf("too many requests of the source wait for handlers' expressions: %w", errIntakeFull)

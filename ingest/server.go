@@ -5,6 +5,8 @@
 // A provider never resends a request that got a 2xx, so a 2xx is sent only after the commit, or after the write to the
 // spool. A failure in inboxd is answered with 503, so that the provider retries. If the first try was stored after all,
 // the unique key makes the retry a duplicate.
+//
+// It is a part of the server, and promises nothing to other programs. They use the package program.
 package ingest
 
 import (
@@ -22,8 +24,8 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	"golang.org/x/time/rate"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/spool"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/providers"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // store stores a verified request. It returns the committed submission, or nil if the request is in the spool.

@@ -7,8 +7,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/spool"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // NotFound answers requests whose path matches no route.

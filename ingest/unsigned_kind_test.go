@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/providers"

@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/outbox"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 func connect(t *testing.T) *pgx.Conn {

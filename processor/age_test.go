@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestMaxAgeParksNoExcusedFailure: in an old backlog, a rise would park messages that the concurrency alone delivers.

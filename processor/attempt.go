@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // batch is a set of claims that one statement created: a claim statement, or the insert of the messages (see Express).

@@ -3,7 +3,7 @@ package processor
 import (
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // hasWaitedInLane reports whether another delivery of the key is likely to depend on a result. Behind a delivery that

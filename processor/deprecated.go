@@ -8,10 +8,10 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/inboxd/inboxd/forward" //nolint:depguard // these names have moved there
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/jobs"
-	"github.com/inboxd/inboxd/leader" //nolint:depguard // these names have moved there
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/part/forward" //nolint:depguard // these names have moved there
+	"github.com/inboxd/inboxd/internal/part/leader"  //nolint:depguard // these names have moved there
 )
 
 // This file keeps the old names of declarations that moved to other packages. Relays, RelaysConfig and NewRelays can't

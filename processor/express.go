@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // reservation is the capacity that one handler has reserved for a batch of messages or results that is being stored.

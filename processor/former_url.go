@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A change of a handler's URL ends the waits of the failures that it finds in the database. It can't find an attempt

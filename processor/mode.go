@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // mode is how claimed deliveries reach a handler: inboxd pushes them, or workers pull them. Pauses, rate limits,

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestRejectionsLeaveTheBreakerClosed: with pass_rejected, a good message doesn't wait behind many rejected ones. A

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // With pass_rejected, an open breaker holds back only the failed deliveries. Its trials would take the bad messages

@@ -1,6 +1,8 @@
 // Package processor moves deliveries through their states. It claims ready deliveries in short transactions. After a
 // claim is committed, a Carrier sends the message to the handler. The results are recorded in batches. Package relay
 // uses the same processor for the tasks of a service's outbox.
+//
+// It is a part of the server, and promises nothing to other programs. They use the package program.
 package processor
 
 import (
@@ -13,9 +15,9 @@ import (
 	"github.com/rs/zerolog"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 )
 

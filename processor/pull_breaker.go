@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A worker may report to another instance than the one that handed out its delivery, or never report. So the breaker of

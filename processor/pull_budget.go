@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func spanOf(claims []inbox.Claim) (span pg.IDSpan) {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Report records the results of a pull handler's worker, and returns after the commit. It returns the deliveries whose

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // PaceStore enforces handlers' rate limits across all instances. An instance asks for a number of attempts, and the

@@ -3,7 +3,7 @@ package processor
 import (
 	"context"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // The failure of a repair says nothing about the handler, because an app may refuse an event that it knows. So it

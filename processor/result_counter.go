@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ResultStore sums the counts of attempt results from all instances.

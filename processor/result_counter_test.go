@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 type fakeResults struct {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // maxSentBytes is the size of bodies at which a statement takes no more of them.

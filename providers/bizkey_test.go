@@ -3,7 +3,7 @@ package providers_test
 import (
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
 )
 

@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A body may be compressed or in UTF-16. The signature and the requirements apply to the received bytes. Ids, types

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // missing records a missing or inconsistent key, unless that key already has an error. A key that sources may set is

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers/keys"
 	"github.com/inboxd/inboxd/providers/saved"
 )

@@ -1,6 +1,6 @@
 package providers
 
-import "github.com/inboxd/inboxd/inbox"
+import "github.com/inboxd/inboxd/internal/inbox"
 
 // countedBytes limits how much of a body Count decompresses, because the body is not verified.
 const countedBytes = 4 << 20

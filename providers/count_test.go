@@ -3,7 +3,7 @@ package providers
 import (
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func TestCount(t *testing.T) {

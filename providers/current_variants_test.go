@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // What users see of a sheet names no replaced variant, not even in a note.

@@ -244,4 +244,6 @@
 //
 // A source's settings are the same keys, in JSON. The settings override the variant, and the variant overrides the
 // sheet.
+//
+// It is a part of the server, and promises nothing to other programs. They use the package program.
 package providers

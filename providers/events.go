@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // EventFacts describes a provider's list of past events, with which inboxd finds the events that never arrived.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers/keys"
 	"github.com/inboxd/inboxd/providers/saved"
 )

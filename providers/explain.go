@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Explanations are for operators. They name places as the sheet or the source's settings write them, and never quote

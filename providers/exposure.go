@@ -1,6 +1,6 @@
 package providers
 
-import "github.com/inboxd/inboxd/inbox"
+import "github.com/inboxd/inboxd/internal/inbox"
 
 // Exposure says why a stranger who knows only a source's URL, or one of its stored messages, could feed it.
 type Exposure int

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // hashHeaders hashes the names and values of all headers, except those that match one of the globs in lower case. The

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // This file reads the types of the items in a message that isn't split into them; see inbox.Message.ItemTypes.

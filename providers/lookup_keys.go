@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Lookup keys are read from a message as it is stored, not from its request. So an arriving message and one that is

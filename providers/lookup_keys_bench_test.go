@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -15,7 +15,7 @@ func BenchmarkSheetLookupKeys(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	invoice, err := os.ReadFile("../bench/events/invoice.json")
+	invoice, err := os.ReadFile("../internal/cli/bench/events/invoice.json")
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -3,7 +3,7 @@ package providers
 import (
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A refund must reach the app after its payment, so a sheet can order a message under the key of its parent. Only the

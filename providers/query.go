@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/queryremark"
 	"github.com/inboxd/inboxd/providers/saved"
 )

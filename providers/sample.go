@@ -3,7 +3,7 @@ package providers
 import (
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 type sampleSpec struct {

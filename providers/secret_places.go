@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Everyone who may read messages can see their ids, types and keys, so these must not come from a place that contains

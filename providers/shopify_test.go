@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // shopifyTopics are the topics of Shopify's Events in API version 2026-10.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )

@@ -3,7 +3,7 @@ package providers
 import (
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // statesSpec names the types that carry only an object's state, and says how to compare such events.

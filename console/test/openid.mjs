@@ -4,7 +4,7 @@ import { handler } from './inboxd.mjs'
 
 /**
  * provider signs everybody in as one person, on a page of another site. It is here for what only a browser shows:
- * which cookies come back. gateway/oracle holds the protocol to a certified provider.
+ * which cookies come back. internal/gateway/oracle holds the protocol to a certified provider.
  */
 export async function provider(t, person) {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })

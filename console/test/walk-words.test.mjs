@@ -21,7 +21,7 @@ async function foreignWords(/** @type {import('./inboxd.mjs').Inboxd} */ inboxd)
   assert.ok(fields.has('message_days'))
   fields.delete('full_page_writes') // PostgreSQL's own name for its setting
 
-  const advice = await readFile(new URL('../../inbox/refusal_advice.go', import.meta.url), 'utf8')
+  const advice = await readFile(new URL('../../internal/inbox/refusal_advice.go', import.meta.url), 'utf8')
   const labels = await readFile(new URL('../ui/sources/refusal-reasons.ts', import.meta.url), 'utf8')
   const reasons = new Set((advice + labels).match(/\b[a-z]+(_[a-z]+)+(?="?:)/g))
   assert.ok(reasons.has('signature_mismatch') && reasons.has('rate_limited'))

@@ -21,7 +21,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/lib/loopback"
 	"github.com/inboxd/inboxd/internal/lib/seal"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/program"
 )
 

@@ -35,7 +35,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/lib/dsn"
 	"github.com/inboxd/inboxd/internal/lib/loopback"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/receiver"
 )
 

@@ -24,7 +24,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 )
 
 // planted has the secrets of handlers' credentials, by kind.

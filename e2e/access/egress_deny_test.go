@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 )
 
 // TestDenyBeatsAllowedName: --egress-allow has the handler's name, and --egress-deny has its addresses.

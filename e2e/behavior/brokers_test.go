@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/inboxd/inboxd/queue/nats/natstest"
-	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
+	"github.com/inboxd/inboxd/internal/part/queue/nats/natstest"
+	"github.com/inboxd/inboxd/internal/part/queue/rabbit/rabbittest"
 )
 
 // brokers has a queue "in" and a queue "out" in each system. RabbitMQ also has the quorum queue "shared".

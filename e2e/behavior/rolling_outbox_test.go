@@ -8,8 +8,8 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/feature/outboxreader"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 // TestRollingUpgradeOfAnOutbox: instances of two releases are one reader, whichever of them has the lease.

@@ -11,7 +11,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/blob"
 	"github.com/inboxd/inboxd/internal/lib/devpg"
 	"github.com/inboxd/inboxd/internal/lib/seal"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // outageSite is a site with a PostgreSQL server that the test can kill.

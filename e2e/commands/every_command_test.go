@@ -26,10 +26,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/internal/cli"      //nolint:depguard // only the parser knows all commands
 	"github.com/inboxd/inboxd/internal/cli/root" //nolint:depguard // the same
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/gateway"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
 // The arguments name either a new object, or one of a group: a source, a handler and a token with one name, and what

@@ -21,8 +21,8 @@ import (
 
 	"github.com/inboxd/inboxd"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/filters"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/program"
 )
 

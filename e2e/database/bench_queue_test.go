@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/queue"
+	"github.com/inboxd/inboxd/internal/part/queue"
 )
 
 // TestBenchRefusesAQueueWithMessages: it would acknowledge them, and drop them with its database.

@@ -24,7 +24,7 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/lib/devpg"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/program"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // TestDurabilityOnNeon: Neon commits to its safekeepers, so its local disk matters only if commits don't wait for them.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/postgres"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/part/postgres"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // TestBehindPooler: instances whose transactions get any session of PostgreSQL take messages, deliver them, read

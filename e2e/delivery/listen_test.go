@@ -20,7 +20,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/program"
 	"github.com/inboxd/inboxd/receiver"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/providers"
 )
 

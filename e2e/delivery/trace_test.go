@@ -18,12 +18,12 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/lib/spans"
+	"github.com/inboxd/inboxd/internal/part/queue/nats/natstest"
 	"github.com/inboxd/inboxd/internal/testing/otlptest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/outbox"
-	"github.com/inboxd/inboxd/postgres/pgtest"
-	"github.com/inboxd/inboxd/queue/nats/natstest"
 	"github.com/inboxd/inboxd/receiver"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/gateway"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // drill is a running production, and a dump of it in which one delivery is due. Production has paused that.

@@ -12,9 +12,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/postgres"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/part/postgres"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // TestHostileSessionDefaults: inboxd's statements run with its own settings, whatever the database's defaults are. A

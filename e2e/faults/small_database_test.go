@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 )
 
 // TestEightConnections: with --connections 2 and a spool, messages flow and the leader works while slow lists and

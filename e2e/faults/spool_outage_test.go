@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 var spoolRequests = flag.Int("spool-requests", 2000, "the number of requests that TestLongOutage sends")

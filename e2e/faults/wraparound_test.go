@@ -18,7 +18,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // TestWraparound: PostgreSQL refuses all writes, because another database can't be vacuumed. The requests wait in the

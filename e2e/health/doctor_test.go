@@ -19,11 +19,11 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/lib/seal"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/part/queue/rabbit/rabbittest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/program"
-	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
 )
 
 // TestDoctorOfAHealthyInstallation has a server of its own, since that of the tests does without fsync.

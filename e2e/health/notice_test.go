@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestPagerIsNotified: two handlers fail together, and the pager gets one notice for each. A handler that subscribes

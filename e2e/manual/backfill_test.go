@@ -10,7 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
+	"github.com/inboxd/inboxd/internal/part/queue/rabbit/rabbittest"
 )
 
 func TestNewHandlerIsOfferedStoredMessages(t *testing.T) {

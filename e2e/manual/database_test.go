@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
 // databaseServer has the role of docs/install.md, which needs a password and is no superuser.

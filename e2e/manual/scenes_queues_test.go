@@ -11,8 +11,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/inboxd/inboxd/internal/lib/shell"
+	"github.com/inboxd/inboxd/internal/part/queue/nats/natstest"
 	"github.com/inboxd/inboxd/internal/testing/sqstest"
-	"github.com/inboxd/inboxd/queue/nats/natstest"
 )
 
 // queueScenes belong to the guides on queues and outboxes.

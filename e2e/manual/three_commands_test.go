@@ -14,7 +14,7 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/testing/installed"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 var fullOutage = flag.Bool("full-outage", false, "let the outage of TestThreeCommands last longer than a signature")

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/gateway"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/internal/testing/eventstest"
-	"github.com/inboxd/inboxd/postgres"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // handlers stand beside that of connect. Together they have a backlog in each status, and use each feature that has

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 // TestOutboxRowLevelSecurity: operators see why events wait. The rows that a policy allows are still relayed.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // TestInvalidEvents: an invalid outbox row is reported with its cause. All other events are relayed in order.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 func TestOutboxBusinessKeyIsUsedAgain(t *testing.T) {

@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/postgres"
-	"github.com/inboxd/inboxd/postgres/pgtest"
-	"github.com/inboxd/inboxd/queue/nats/natstest"
-	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
+	"github.com/inboxd/inboxd/internal/part/postgres"
+	"github.com/inboxd/inboxd/internal/part/queue/nats/natstest"
+	"github.com/inboxd/inboxd/internal/part/queue/rabbit/rabbittest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // TestUpgradeKeepsHeaderNames: the consumers of a queue find a header under the name that the release which stored the

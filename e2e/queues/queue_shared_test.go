@@ -11,7 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
+	"github.com/inboxd/inboxd/internal/part/queue/rabbit/rabbittest"
 )
 
 // otherConsumer is another program's consumer. It takes one message and never acknowledges it.

@@ -17,9 +17,9 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
+	"github.com/inboxd/inboxd/internal/part/queue/nats/natstest"
+	"github.com/inboxd/inboxd/internal/part/queue/rabbit/rabbittest"
 	"github.com/inboxd/inboxd/program"
-	"github.com/inboxd/inboxd/queue/nats/natstest"
-	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
 )
 
 // TestQueues: messages are read from one queue and written to another. An unreadable message waits for an operator,

@@ -18,16 +18,16 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/part/queue"
+	"github.com/inboxd/inboxd/internal/part/queue/kafka"
+	"github.com/inboxd/inboxd/internal/part/queue/rabbit"
+	"github.com/inboxd/inboxd/internal/part/queue/rabbit/rabbittest"
+	"github.com/inboxd/inboxd/internal/part/queue/sqs"
 	"github.com/inboxd/inboxd/internal/testing/kafkatest"
 	"github.com/inboxd/inboxd/internal/testing/long"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/sqstest"
-	"github.com/inboxd/inboxd/postgres/pgtest"
-	"github.com/inboxd/inboxd/queue"
-	"github.com/inboxd/inboxd/queue/kafka"
-	"github.com/inboxd/inboxd/queue/rabbit"
-	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
-	"github.com/inboxd/inboxd/queue/sqs"
 )
 
 var stormMessages = flag.Int("storm", 1000, "messages that TestStorm sends through each system of queues")

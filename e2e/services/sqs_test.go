@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/part/queue"
+	"github.com/inboxd/inboxd/internal/part/queue/sqs"
 	"github.com/inboxd/inboxd/internal/testing/sqstest"
-	"github.com/inboxd/inboxd/queue"
-	"github.com/inboxd/inboxd/queue/sqs"
 )
 
 type sqsEvent struct{ id, replay, kind, key, note string }

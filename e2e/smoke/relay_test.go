@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/postgres/pgtest"
-	"github.com/inboxd/inboxd/queue"
+	"github.com/inboxd/inboxd/internal/part/queue"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 func TestOutboxRelaysWhatIsCommitted(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 )
 
 // TestNewURLEndsWaits: neither the Retry-After nor the breaker of a handler's former URL holds up the new one.

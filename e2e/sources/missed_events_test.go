@@ -13,7 +13,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/queue"
+	"github.com/inboxd/inboxd/internal/part/queue"
 )
 
 const shopsSecret = "whsec_Tq4nV8mKx2Lb7RcW9dHs5YfZ"

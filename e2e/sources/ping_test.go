@@ -12,7 +12,7 @@ import (
 
 	"github.com/inboxd/inboxd/api"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 )
 
 // TestPing pings from an instance without a processor. The ping is signed and marked as a ping, any response is

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 )
 
 // TestSlowSenders: senders that stop in the middle of a body don't use up the memory for other requests, however much

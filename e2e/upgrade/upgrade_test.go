@@ -13,8 +13,8 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/released"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/inbox"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // The values that schema21.sql and outbox.sql were created with. The build of ab11f52, whose schema is 21, filled

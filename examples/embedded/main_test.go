@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/program"
 	"github.com/inboxd/inboxd/receiver"
 )

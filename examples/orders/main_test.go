@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/internal/testing/long"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 	"github.com/inboxd/inboxd/program"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/inboxd/inboxd/gateway"
+	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/inboxd/inboxd/gateway"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/gateway"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // IO holds the streams of a command, and the state that all commands share.

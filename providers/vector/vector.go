@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/saved"
 )

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/chaos/internal/judge"
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 var seeds = flag.Uint64("seeds", 2000, "the number of histories")

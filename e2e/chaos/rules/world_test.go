@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/chaos/internal/judge"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/health"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 

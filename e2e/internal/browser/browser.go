@@ -22,7 +22,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/loopback"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/testing/installed"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/program"
 )
 

@@ -17,10 +17,10 @@ import (
 	"github.com/rs/zerolog"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/loopback"
-	"github.com/inboxd/inboxd/queue"
-	queuenats "github.com/inboxd/inboxd/queue/nats"
+	"github.com/inboxd/inboxd/internal/part/queue"
+	queuenats "github.com/inboxd/inboxd/internal/part/queue/nats"
 )
 
 // asBroker makes the test's own binary be a broker of the system that it names: kill -9 then ends that alone.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/internal/lib/devpg"
-	"github.com/inboxd/inboxd/postgres/pgtest"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 )
 
 // PasswordServer is a PostgreSQL server on which each role but the superuser needs its password, as on a user's

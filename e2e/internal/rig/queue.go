@@ -8,8 +8,8 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/inboxd/inboxd/queue/nats/natstest"
-	"github.com/inboxd/inboxd/queue/rabbit/rabbittest"
+	"github.com/inboxd/inboxd/internal/part/queue/nats/natstest"
+	"github.com/inboxd/inboxd/internal/part/queue/rabbit/rabbittest"
 )
 
 // OpenRabbit connects to the server, and makes queues.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
 // tokenStore is where the tokens commands work: the API, or the database. The latter needs no token, so it serves for

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TokensCommand is `inboxd tokens`.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // outcomeText lists the nonzero counts, with the same wording as the web console.

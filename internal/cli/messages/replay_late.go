@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/core/filters"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // An event that was parked as late could overwrite a newer state at a healthy handler. So a broad replay that would

@@ -3,8 +3,8 @@ package registry
 import (
 	"errors"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // gapFlags are a source's settings for the gap check.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/alert"
 	"github.com/inboxd/inboxd/providers/saved"
 )

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/messages"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 const (

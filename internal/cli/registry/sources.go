@@ -14,11 +14,11 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/gateway"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/messages"
 	"github.com/inboxd/inboxd/internal/cli/status"
+	"github.com/inboxd/inboxd/internal/gateway"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/shell"
 	"github.com/inboxd/inboxd/providers/saved"
 )

@@ -3,9 +3,9 @@ package root
 import (
 	"github.com/alecthomas/kong"
 
-	"github.com/inboxd/inboxd/bench"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/apply"
+	"github.com/inboxd/inboxd/internal/cli/bench"
 	"github.com/inboxd/inboxd/internal/cli/listen"
 	"github.com/inboxd/inboxd/internal/cli/login"
 	"github.com/inboxd/inboxd/internal/cli/messages"

@@ -9,9 +9,9 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/inboxd/inboxd/bench"
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/cli/bench"
 	"github.com/inboxd/inboxd/internal/cli/usage"
 	"github.com/inboxd/inboxd/providers/saved"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/core/copyhold"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
 // CopyCommand is `inboxd copy`.

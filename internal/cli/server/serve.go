@@ -11,14 +11,14 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/inboxd/inboxd/doctor"
-	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/apply"
+	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
 	"github.com/inboxd/inboxd/internal/lib/startgate"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/doctor"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/providers"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/core/copyhold"
 	"github.com/inboxd/inboxd/internal/feature/spool"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
 // This file has the commands that change which spools a database has.

@@ -11,7 +11,7 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/migrationwait"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/providers"
 )
 

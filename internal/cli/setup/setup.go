@@ -16,19 +16,19 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/gateway"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/server"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/feature/spool"
+	"github.com/inboxd/inboxd/internal/gateway"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/alert"
 	"github.com/inboxd/inboxd/internal/lib/blob"
 	"github.com/inboxd/inboxd/internal/lib/poolshare"
 	"github.com/inboxd/inboxd/internal/lib/profile"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/lib/shell"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
 const (

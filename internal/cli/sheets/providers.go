@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/inboxd/inboxd/gateway"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/vector"
 )

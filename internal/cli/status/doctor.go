@@ -13,14 +13,14 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/doctor"
-	"github.com/inboxd/inboxd/gateway"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/feature/health"
+	"github.com/inboxd/inboxd/internal/gateway"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/shell"
 	"github.com/inboxd/inboxd/internal/lib/startgate"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/doctor"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
 // DoctorCommand asks an instance for its findings. If that fails, it checks the database directly.

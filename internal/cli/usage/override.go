@@ -6,8 +6,8 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // overrides has the flag for each value of a problem's field override.

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/client"
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/usage"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestSettingsAreEverywhere: what can be set on a source or handler is in the API's requests and answers, and a flag.

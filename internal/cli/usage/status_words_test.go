@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func TestOnlyTheStatusColumnIsInWords(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
-	"github.com/inboxd/inboxd/postgres"
 )
 
 // TestLedgers: for every page size and filter, both ledgers return the same rows as plain SQL.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func TestExcerpts(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ListMessages returns the page of messages that follows the cursor after, in the order that the filter specifies.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestSearch: the pages of a search contain each match once, in order, and correctly report how far they searched.

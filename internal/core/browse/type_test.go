@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestListByGlob checks that a glob means the same in lists as everywhere else.

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"reflect"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/apiversion"
 	"github.com/inboxd/inboxd/providers"
 )

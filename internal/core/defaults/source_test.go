@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
 )
 

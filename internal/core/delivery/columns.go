@@ -10,7 +10,7 @@ type ColumnRule struct {
 	Tolerated string
 }
 
-// ColumnRules is invariant (m) of internal/report/diagnosis. Invariant (b) covers the columns of a claim. The columns
+// ColumnRules is invariant (m) of postgres/diagnosis. Invariant (b) covers the columns of a claim. The columns
 // probes_left, chances and latest_key are unused, and type_hash may be set in any status.
 var ColumnRules = []ColumnRule{{
 	Text:      "a probe is in a lane, and is PENDING or PROCESSING",

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 

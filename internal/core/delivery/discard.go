@@ -5,8 +5,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // endChosen continues a statement whose CTE chosen has locked deliveries. It replaces each by its outcome. The attempt

@@ -5,9 +5,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // isEarly is true of a delivery d whose next or current attempt comes before its retry is due.

@@ -3,7 +3,7 @@ package delivery_test
 import (
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // This file is the model of the transitions "supersede", "reschedule" and "repeat newest".

@@ -6,8 +6,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"pgregory.net/rapid"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/delivery"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // This file is the model of the transitions "repair" and "drop repair". Any accepted message may be repaired here.

@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"pgregory.net/rapid"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/internal/testing/long"
-	"github.com/inboxd/inboxd/postgres"
 )
 
 // TestModel runs random sequences of steps against PostgreSQL and against the model in model_test.go. After each step,

@@ -5,8 +5,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Request says who asks for a retry, a discard or a replay. Each changed delivery gets an entry in the audit log.

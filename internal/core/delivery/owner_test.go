@@ -16,7 +16,7 @@ var (
 		`(?i)\b(update|(insert|merge)\s+into|delete\s+from|truncate(\s+table)?)\s+(only\s+)?(\w+\.)?"?(delivery|lane)\b`)
 
 	// exempt matches migrations, benchmarks, tests and their support, and folders without our code.
-	exempt = regexp.MustCompile(`^(migrations|bench|e2e|internal/testing|\.git)$|/node_modules$|_test\.go$`)
+	exempt = regexp.MustCompile(`^(migrations|internal/cli/bench|e2e|internal/testing|\.git)$|/node_modules$|_test\.go$`)
 )
 
 // TestOnlyThisPackageWrites: a package that changes deliveries or lanes itself doesn't know of the others' columns,

@@ -5,9 +5,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgtype/zeronull"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/instant"
 )
 

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/delivery"
 	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 func TestPassRejected(t *testing.T) {

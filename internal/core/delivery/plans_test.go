@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/delivery"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 

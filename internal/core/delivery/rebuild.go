@@ -5,8 +5,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Rebuilt has the changes that make locked lanes right again. internal/feature/lanerepair decides them.

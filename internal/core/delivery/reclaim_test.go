@@ -9,9 +9,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/internal/lib/dsn"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/internal/testing/pgstats"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
-	"github.com/inboxd/inboxd/postgres"
 )
 
 // TestReclaimBesideAnOldSnapshot: while an old snapshot is open, ended claims stay in the index. Reclaim runs every

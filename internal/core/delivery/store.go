@@ -5,9 +5,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/core/sourcekeys"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Statuses has the new statuses of the deliveries that a transaction has changed.

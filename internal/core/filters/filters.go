@@ -19,7 +19,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Common has the filters of every operation that lists messages or deliveries, or acts on many of them.

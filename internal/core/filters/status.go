@@ -3,7 +3,7 @@ package filters
 import (
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // SpellStatuses returns a status, or several separated by commas, as inbox.Status spells them. It accepts any letter

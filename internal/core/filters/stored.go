@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func (f Filter) storedName() string { return cmp.Or(f.Tag.Get("stored"), f.Name) }

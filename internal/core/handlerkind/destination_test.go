@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func newApp(name string) *inbox.Handler {

@@ -3,7 +3,7 @@ package handlerkind
 import (
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func TestOf(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Default is the group of a stored source whose URL names none. Users' permissions and offsets belong to this name.

@@ -9,8 +9,8 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 func source(name, url string, c *inbox.Credentials) *inbox.Source {

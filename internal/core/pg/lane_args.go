@@ -3,7 +3,7 @@ package pg
 import (
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // LaneArgs returns lanes as the arrays @handlers, @sources and @keys.

@@ -1,6 +1,6 @@
 package pg
 
-import "github.com/inboxd/inboxd/inbox"
+import "github.com/inboxd/inboxd/internal/inbox"
 
 // Conditions on a row of inbox_message. No header value contains a line break, and no header name begins with a colon.
 const (

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // This file simulates apps, their events and the clock. It knows nothing of the rules.

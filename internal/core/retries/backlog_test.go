@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // This file simulates an app whose backlog never ends. Its instances have only the rules for slots.

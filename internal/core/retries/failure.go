@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Failure is the kind of a failed attempt. It is stored with the delivery.

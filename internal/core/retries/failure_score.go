@@ -1,6 +1,6 @@
 package retries
 
-import "github.com/inboxd/inboxd/inbox"
+import "github.com/inboxd/inboxd/internal/inbox"
 
 // A failure ratio is the number of failures per accepted message.
 const (

@@ -3,8 +3,8 @@ package retries_test
 import (
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestUncountedFailures: only some of the failures that use up no retry mean that the handler is down.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // This file simulates instances with the settings of inboxd connect. It stands in for the SQL, the claim loop and the

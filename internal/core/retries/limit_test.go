@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/retries"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestWhichTimeoutsCount: one request is answered after 12 s, and then another times out.

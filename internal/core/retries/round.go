@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 const (

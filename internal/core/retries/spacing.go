@@ -3,8 +3,8 @@ package retries
 import (
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/handlerkind"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // This file has the spacing, which is how long a lane that has fallen behind waits after an acceptance.

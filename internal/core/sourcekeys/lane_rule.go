@@ -1,6 +1,6 @@
 package sourcekeys
 
-import "github.com/inboxd/inboxd/inbox"
+import "github.com/inboxd/inboxd/internal/inbox"
 
 // LaneRule says whether the keys of a source's lanes end with the tenant.
 type LaneRule int

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Scheme is the scheme of such a URL.

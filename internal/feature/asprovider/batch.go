@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Batch returns the body of a request with only this message, if the message is an item of a batch. source is nil if it

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
 	"github.com/inboxd/inboxd/providers"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/audience"
 	"github.com/inboxd/inboxd/providers"
 )

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/connect"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A sheet's advice for an unchanged app needs as_provider, but its caveats concern every handler.

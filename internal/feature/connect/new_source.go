@@ -3,7 +3,7 @@ package connect
 import (
 	"encoding/json"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/apiversion"
 )
 

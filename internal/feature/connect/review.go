@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/mocksecret"
 	"github.com/inboxd/inboxd/providers"
 )

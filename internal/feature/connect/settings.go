@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/mocksecret"
 	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
 	"github.com/inboxd/inboxd/providers"

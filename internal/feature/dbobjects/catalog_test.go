@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/inboxd/inboxd/doctor"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/doctor"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/receiver"
 )
 

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/doctor"
-	"github.com/inboxd/inboxd/postgres"
+	"github.com/inboxd/inboxd/internal/part/doctor"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
 func TestRepairOfOwnership(t *testing.T) {

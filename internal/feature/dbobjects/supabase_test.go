@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/pressly/goose/v3"
 
+	"github.com/inboxd/inboxd/internal/part/postgres"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/migrations"
-	"github.com/inboxd/inboxd/postgres"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 // createProject has the roles and default privileges in migrations/db/init-scripts of github.com/supabase/postgres.

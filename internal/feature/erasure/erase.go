@@ -8,10 +8,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/counted"
 	"github.com/inboxd/inboxd/internal/core/delivery"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // An erasure empties a message's row instead of deleting it, so the message keeps its place in lists and its timeline.

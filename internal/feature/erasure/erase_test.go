@@ -15,9 +15,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
-	"github.com/inboxd/inboxd/postgres"
 )
 
 // customer is the personal data that the tests erase.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Requests with the same id and body but another query are other events, and inboxd may have their only copies.

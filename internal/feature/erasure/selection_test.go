@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/counted"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
 

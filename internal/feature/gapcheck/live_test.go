@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // BenchmarkLiveTraffic measures the response time of webhooks, sent one after another. Each iteration has two turns of

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // tellFound sends a notice if the check has stored events, or has found some that no earlier check reported.

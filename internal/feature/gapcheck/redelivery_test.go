@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // postLatest adds an event that arrives. A check stores nothing until the list has a webhook of the source.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/instant"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )

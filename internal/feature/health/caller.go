@@ -3,7 +3,7 @@ package health
 import (
 	"context"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 type callerKey struct{}

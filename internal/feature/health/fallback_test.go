@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/health"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // oneIncident stores the installation's incident in memory, so that a test can use synctest.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/lib/tally"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/internal/testing/traffictest"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 // TestWorkingTasksAreNotReadBack: each instance reads all reports every few seconds, and needs only the failing tasks.

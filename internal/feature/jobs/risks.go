@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/risks"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // risksOf returns the risks of a job whose dry run has selected these deliveries. atLeast means that it stopped early.

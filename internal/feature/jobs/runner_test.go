@@ -11,9 +11,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/feature/jobs"
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // jobFake is a database with one job. Each message has one delivery, and the handlers alternate.

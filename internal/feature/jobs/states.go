@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/counted"
 	"github.com/inboxd/inboxd/internal/core/delivery"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A job goes from the oldest message to the newest. So a handler with latest_only would be sent each state that it has

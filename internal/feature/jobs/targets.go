@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A job with targets acts on the messages that a list with the same filter shows.

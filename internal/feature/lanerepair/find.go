@@ -6,10 +6,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/delivery"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/core/sourcekeys"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // suspect is a lane that looked wrong while it wasn't locked. Its row may be missing.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/inbox"
 	"github.com/inboxd/inboxd/internal/core/delivery"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/core/sourcekeys"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // readMembers locks and reads the deliveries of locked lanes. The range on the key makes PostgreSQL choose the index

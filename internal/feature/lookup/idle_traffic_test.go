@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/internal/feature/lookup"
+	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/internal/testing/traffictest"
-	"github.com/inboxd/inboxd/postgres/pgtest"
 )
 
 // TestEmptyPollReadsNoDescription: without a pooler, the columns are described only once for each connection.

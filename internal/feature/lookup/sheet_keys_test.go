@@ -3,7 +3,7 @@ package lookup_test
 import (
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // storeBody stores a message with that body. An instance of 0.4.7 does so without the sheet's keys.

@@ -22,7 +22,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // acceptance is a handler's acceptance of a message.

@@ -1,6 +1,6 @@
 package orderbreak
 
-import "github.com/inboxd/inboxd/inbox"
+import "github.com/inboxd/inboxd/internal/inbox"
 
 // This file writes the filter of a job that restores a handler's order, and recognizes such a job afterwards.
 

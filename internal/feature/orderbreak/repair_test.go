@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestARepairHasTheStoredMark: isRepair looks for this JSON, which the repairs of released builds have too.

@@ -7,8 +7,8 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/lib/tally"
+	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
-	"github.com/inboxd/inboxd/postgres"
 )
 
 // TestProbeWithoutItsConnection: the database isn't down while the other connections work.

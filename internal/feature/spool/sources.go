@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // CopyVersion is the version of a snapshot that was made from the copy. No database has it, so nothing is committed

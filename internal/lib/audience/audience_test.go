@@ -23,10 +23,14 @@ func TestAdviceHasAVersionForTheConsole(t *testing.T) {
 	notInConsole := regexp.MustCompile(`_test\.go$|api/(apply.*|api_key|gen|pull)\.go$|connect/choose\.go$`)
 	var files []string
 	for _, folder := range []string{
-		"api", "forward", "inbox", "postgres", "providers", "internal/core/copyhold", "internal/feature/affected",
-		"internal/feature/asprovider", "internal/feature/connect", "internal/feature/erasure",
+		"api", "providers", "internal/core/copyhold", "internal/feature/affected", "internal/feature/asprovider",
+		"internal/feature/connect", "internal/feature/erasure", "internal/inbox", "internal/part/forward",
+		"internal/part/postgres",
 	} {
 		found, _ := filepath.Glob("../../../" + folder + "/*.go")
+		if len(found) == 0 {
+			t.Fatalf("%s has no Go files", folder)
+		}
 		files = append(files, slices.DeleteFunc(found, notInConsole.MatchString)...)
 	}
 

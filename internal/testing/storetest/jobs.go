@@ -3,7 +3,7 @@ package storetest
 import (
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // MustCreateJob creates a job. Every action except replay selects parked deliveries.

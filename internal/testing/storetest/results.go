@@ -3,7 +3,7 @@ package storetest
 import (
 	"time"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Done returns the result of a successful attempt.

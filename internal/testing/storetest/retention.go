@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/inbox"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Age moves all received and finished timestamps back by the given number of days. In the first hour of a day it moves

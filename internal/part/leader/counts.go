@@ -1,0 +1,136 @@
+package leader
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/inboxd/inboxd/internal/core/optional"
+	"github.com/inboxd/inboxd/internal/feature/health"
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/meter"
+	"github.com/inboxd/inboxd/internal/lib/periodic"
+)
+
+// minRefused is the lowest number of refused requests whose share sets inboxd_source_refusing.
+const minRefused = 10
+
+// count updates the metrics for backlogs and refused requests, and sends notices about silent or refusing sources.
+func (l *Leader) count(ctx context.Context) error {
+	backlogs, err := l.cfg.Store.Backlogs(ctx, backlogCap)
+	if err != nil {
+		return err
+	}
+	places, err := l.cfg.Store.Parking(ctx)
+	if err != nil {
+		return err
+	}
+	sources, err := l.cfg.Store.SourceStats(ctx, nil)
+	if err != nil {
+		return err
+	}
+	l.countSources(sources)
+	for i := range sources {
+		if err := errors.Join(l.notifySilent(ctx, &sources[i]), l.notifyRefusing(ctx, &sources[i])); err != nil {
+			return err
+		}
+	}
+	l.metrics.parking.Reset()
+	for _, p := range places {
+		// Add, not Set: a deleted handler may have the same name as a live one.
+		l.metrics.parking.WithLabelValues(p.Place, p.Handler, p.Source).Add(float64(p.Count.N))
+	}
+	snapshot := l.cfg.Snapshots.Current()
+	l.metrics.pending.Reset()
+	l.metrics.oldest.Reset()
+	l.metrics.parked.Reset()
+	for _, b := range backlogs {
+		h := snapshot.Handler(b.HandlerID)
+		if h == nil {
+			continue
+		}
+		l.metrics.pending.WithLabelValues(h.Name).Set(float64(b.Pending))
+		l.metrics.oldest.WithLabelValues(h.Name).Set(b.OldestAge.Seconds())
+		l.metrics.parked.WithLabelValues(h.Name).Set(float64(b.Parked))
+	}
+	if !periodic.Failing(ctx, "reclaim", "orphans", "lanes", "early_attempts", "partitions", "listeners") {
+		l.metrics.turned.SetToCurrentTime() // alerts read it for all of these tasks
+	}
+	return nil
+}
+
+func (l *Leader) countSources(sources []inbox.SourceStats) {
+	l.metrics.refusedRatio.Reset()
+	l.metrics.refusing.Reset()
+	l.metrics.quiet.Reset()
+	l.metrics.silent.Reset()
+	for i := range sources {
+		s := &sources[i]
+		ratio := s.RefusedRatio()
+		many := ratio >= l.cfg.RefusedRatio && s.Refused >= minRefused // including forged requests
+		l.metrics.refusedRatio.WithLabelValues(s.Source).Set(ratio)
+		l.metrics.refusing.WithLabelValues(s.Source).Set(meter.OneIf(many || l.isRefusing(s)))
+		l.metrics.quiet.WithLabelValues(s.Source).Set(s.Quiet.Seconds())
+		l.metrics.silent.WithLabelValues(s.Source).Set(meter.OneIf(s.Silent()))
+	}
+}
+
+// isRefusing reports whether a source is failing because it refuses requests.
+func (l *Leader) isRefusing(s *inbox.SourceStats) bool {
+	advisor, ok := l.cfg.Store.(optional.UnsignedAdvisor)
+	if !ok || s.Answers.Unsigned.Total == 0 {
+		return health.Refusing(s, false)
+	}
+	source := l.cfg.Snapshots.Current().SourceByID(s.SourceID)
+	return health.Refusing(s, source != nil && advisor.AlsoUnsigned(source))
+}
+
+// notifySilent sends one notice for each period of silence. The notice's id contains the time of the last accepted
+// request, so the next leader's notice is a duplicate.
+func (l *Leader) notifySilent(ctx context.Context, s *inbox.SourceStats) error {
+	if !s.Silent() {
+		delete(l.reportedSilent, s.Source)
+		return nil
+	}
+	since := "it was registered"
+	if !s.LastAccepted.IsZero() {
+		since = s.LastAccepted.UTC().Format(time.RFC3339)
+	}
+	if l.reportedSilent[s.Source] == since {
+		return nil
+	}
+	err := l.cfg.Store.Tell(ctx, inbox.Notice{
+		ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeSourceSilent, s.SourceID, since),
+		Type: inbox.NoticeSourceSilent, Source: s.Source,
+		Text: fmt.Sprintf("%s has accepted no request since %s, and counts as silent after %s.",
+			s.Source, since, s.SilentAfter),
+	})
+	if err == nil {
+		l.reportedSilent[s.Source] = since
+	}
+	return err
+}
+
+// notifyRefusing sends a notice if a new or changed source refuses its first requests, for example because its secret
+// was pasted incorrectly. Later refusals are announced as changes of health.
+func (l *Leader) notifyRefusing(ctx context.Context, s *inbox.SourceStats) error {
+	if s.Refusal == nil || !s.New() || !l.isRefusing(s) || l.refused[s.SourceID].Equal(s.Changed) {
+		return nil
+	}
+	advice := inbox.Advice(s.Refusal.For)
+	if advisor, ok := l.cfg.Store.(optional.RefusalAdvisor); ok {
+		advice, _ = advisor.RefusalAdvice(l.cfg.Snapshots.Current().SourceByID(s.SourceID), s.Refusal.For)
+	}
+	err := l.cfg.Store.Tell(ctx, inbox.Notice{
+		ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeSourceRefusing, s.SourceID, s.Changed.UTC().Format(time.RFC3339Nano)),
+		Type: inbox.NoticeSourceRefusing, Source: s.Source,
+		Text: fmt.Sprintf("%s refuses its provider's requests (%s): %s. `inboxd quarantine get %d` shows the request. "+
+			"After you fix the cause, run `inboxd quarantine verify --source %s` to accept it.",
+			s.Source, s.Refusal.For, advice, s.Refusal.Request, s.Source),
+	})
+	if err == nil {
+		l.refused[s.SourceID] = s.Changed
+	}
+	return err
+}
