@@ -8,7 +8,7 @@ version: 2
 updates:
   # The other modules import the main one from this tree, so their versions must change together.
   - package-ecosystem: gomod
-    directories: [/, /bench/river, /examples/embedded, /gateway/oracle, /providers/oracles]
+    directories: [/, /examples/embedded, /internal/cli/bench/river, /internal/gateway/oracle, /providers/oracles]
     schedule: {interval: monthly}
     cooldown: {default-days: 7}
     commit-message: {prefix: deps}

@@ -5,6 +5,9 @@ import (
 	"encoding/base64"
 	"fmt"
 	"math"
+	"reflect"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -56,15 +59,29 @@ func parseNumberCursor(list string, filter any, text *string) (after int64, err 
 	return after, nil
 }
 
-// unsetLaterFields is how the fields print that inbox.Filter has gained since the last release. A checksum omits them,
-// so that lists and event streams continue on an upgraded instance.
-var unsetLaterFields = fmt.Sprintf(" DeliveredFrom:%v DeliveredTo:%[1]v NoNotices:false Tenant:", time.Time{})
-
 // cursorChecksum identifies a list and a filter. It detects mistakes, and doesn't protect against forged cursors.
 func cursorChecksum(list string, filter any) string {
-	text := strings.Replace(fmt.Sprintf("%s %+v", list, filter), " Key:}", "}", 1) // it too is a later field
-	sum := sha256.Sum256([]byte(strings.Replace(text, unsetLaterFields, "", 1)))
+	sum := sha256.Sum256([]byte(list + " " + setFields(reflect.ValueOf(filter))))
 	return base64.RawURLEncoding.EncodeToString(sum[:6])
+}
+
+// setFields prints a filter without the fields that aren't set. So a cursor stays valid when a release adds a field.
+func setFields(filter reflect.Value) string {
+	if !filter.IsValid() {
+		return fmt.Sprint(nil)
+	}
+	if filter.Kind() != reflect.Struct || filter.Type() == reflect.TypeFor[time.Time]() {
+		return fmt.Sprint(filter)
+	}
+
+	var set []string
+	for field, value := range filter.Fields() {
+		if !value.IsZero() {
+			set = append(set, field.Name+":"+strconv.Quote(setFields(value)))
+		}
+	}
+	slices.Sort(set)
+	return strings.Join(set, " ")
 }
 
 func encodeCursor(list string, filter any, position string) *string {

@@ -40,21 +40,6 @@ func NewGuessLimit(burst int, interval time.Duration) *GuessLimit {
 // DefaultGuessLimit returns a limit of 20 failures per address, and then one failure every two seconds.
 func DefaultGuessLimit() *GuessLimit { return NewGuessLimit(guessBurst, guessInterval) }
 
-// Tries is the earlier name of GuessLimit.
-//
-// Deprecated: Use GuessLimit.
-type Tries = GuessLimit
-
-// NewTries is the earlier name of NewGuessLimit.
-//
-// Deprecated: Use NewGuessLimit.
-func NewTries(burst int, interval time.Duration) *GuessLimit { return NewGuessLimit(burst, interval) }
-
-// DefaultTries is the earlier name of DefaultGuessLimit.
-//
-// Deprecated: Use DefaultGuessLimit.
-func DefaultTries() *GuessLimit { return DefaultGuessLimit() }
-
 // begin must be called before a token is looked up. If the address is over its limit, end is nil and wait is the time
 // until the next allowed guess. Otherwise the caller must call end with the result of the lookup.
 func (l *GuessLimit) begin(address netip.Prefix, hash [32]byte) (wait time.Duration, end func(valid, failed bool)) {

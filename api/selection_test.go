@@ -140,7 +140,6 @@ func TestListsAndActionsSelectTheSame(t *testing.T) {
 		}
 	}
 	g.refused(t, api.ProblemInvalid, "POST", "/api/v1/erasures", `{"dry_run": true, "filter": {"notices": false}}`)
-	g.must(t, 200, "GET", "/api/v1/messages?cursor=b3NoeWd2aGQgNS4w", "") // a cursor of the last release
 }
 
 func TestJobsActOnTheSelection(t *testing.T) {

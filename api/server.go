@@ -82,10 +82,6 @@ type Config struct {
 	Expressions Expressions
 	// Guesses limits requests with unknown tokens. If it is nil, the API uses DefaultGuessLimit.
 	Guesses *GuessLimit
-	// Tries is the earlier name of Guesses.
-	//
-	// Deprecated: Use Guesses.
-	Tries *GuessLimit
 	// Installation returns the name in the installation's webhook-ids. Nil means that there is no name.
 	Installation func() string
 	// Instance is the name of this instance, as it appears in claims and in the leader's lease.
@@ -149,7 +145,7 @@ type server struct {
 // New returns the HTTP handler of the operators' API. It serves the operations of openapi.yaml under /api/v1, the
 // document itself at /openapi.yaml, and an HTML version at /docs.
 func New(c Config) http.Handler {
-	c.Guesses = cmp.Or(c.Guesses, c.Tries, DefaultGuessLimit())
+	c.Guesses = cmp.Or(c.Guesses, DefaultGuessLimit())
 	s := &server{cfg: c, sessions: c.Store, searches: make(chan struct{}, maxSearches), reader: tailReader{store: c.Store}}
 	s.applies = make(chan struct{}, 1)
 	s.dryRuns = make(chan struct{}, 1)

@@ -184,12 +184,12 @@ func TestLink(t *testing.T) {
 }
 
 // TestSessionGuesses checks that a page with an expired session doesn't use up its address's guesses, and that guesses
-// from the same address don't block a user who has signed in. It uses the deprecated names of the limit, which must
-// keep working.
+// from the same address don't block a user who has signed in.
 func TestSessionGuesses(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
-	handler := api.New(api.Config{Store: g.DB, Logger: zerolog.Nop(), Tries: api.NewTries(2, time.Hour), Secure: true})
+	guesses := api.NewGuessLimit(2, time.Hour)
+	handler := api.New(api.Config{Store: g.DB, Logger: zerolog.Nop(), Guesses: guesses, Secure: true})
 	send := func(method, cookie, token string) *httptest.ResponseRecorder {
 		request := httptest.NewRequestWithContext(t.Context(), method, "/api/v1/session", nil)
 		if cookie != "" {

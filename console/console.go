@@ -35,12 +35,9 @@ type file struct {
 	tag         string
 }
 
-// New returns the handler for all paths under Path.
-func New() http.Handler { return Below("") }
-
-// Below is like New for a server that browsers reach under a path prefix, such as /inboxd. Requests must arrive
-// without the prefix. If prefix is "", links are relative, so they also work behind a proxy that inboxd doesn't know
-// about.
+// Below returns the handler for all paths under Path. prefix is the path under which browsers reach the server, such as
+// /inboxd. Requests must arrive without it. If prefix is "", links are relative, so they also work behind a proxy that
+// inboxd doesn't know about.
 func Below(prefix string) http.Handler {
 	// One index page for each number of slashes in the path. The console has no deeper paths.
 	var pages [4]func() *file

@@ -20,7 +20,7 @@ func get(t *testing.T, path string, header ...string) *httptest.ResponseRecorder
 		r.Header.Set(header[i], header[i+1])
 	}
 	w := httptest.NewRecorder()
-	console.New().ServeHTTP(w, r)
+	console.Below("").ServeHTTP(w, r)
 	return w
 }
 

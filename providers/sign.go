@@ -266,13 +266,6 @@ func (c *Catalog) Mock(provider, variant string) (*inbox.Source, error) {
 	return source, nil
 }
 
-// Trial is the older name of Mock.
-//
-// Deprecated: Use Mock.
-func (c *Catalog) Trial(provider, variant string) (*inbox.Source, error) {
-	return c.Mock(provider, variant)
-}
-
 // mockSecrets generate secrets for each scheme, in the format that key names.
 var mockSecrets = map[string]func(key string) []string{
 	"hmac":      mockText,

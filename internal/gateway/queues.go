@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/feature/relaystate"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/part/forward"
 	"github.com/inboxd/inboxd/internal/part/postgres"
@@ -45,16 +44,6 @@ func (d sqsDriver) Reader(cfg queue.Config) (queue.Reader, error) {
 func (d sqsDriver) Writer(cfg queue.Config) (queue.Writer, error) {
 	cfg.RoleEndpoints = d.roleEndpoints
 	return sqs.Driver{}.Writer(cfg)
-}
-
-// relayStates adds the queues' refusals to the states that the database stores.
-type relayStates struct {
-	*postgres.DB
-	relaystate.Refusals
-}
-
-func newRelayStates(db *postgres.DB) relayStates {
-	return relayStates{db, relaystate.NewRefusals(db.Pool())}
 }
 
 // setOwner passes the source's identity to a reader that records it. The identity stays the same if the source is

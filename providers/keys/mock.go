@@ -85,18 +85,3 @@ func certify(
 	der, _ := x509.CreateCertificate(rand.Reader, template, above, own.Public(), signer)
 	return der
 }
-
-// Trial is the older name of Mock.
-//
-// Deprecated: Use Mock.
-func Trial(alg Algorithm) string { return Mock(alg) }
-
-// Trial is the older name of Mock.
-//
-// Deprecated: Use Mock.
-func (p *Publisher) Trial(url string) (key, root string) { return p.Mock(url) }
-
-// TrialAppStore is the older name of MockAppStore.
-//
-// Deprecated: Use MockAppStore.
-func TrialAppStore() string { return MockAppStore() }

@@ -7,7 +7,7 @@ import (
 	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
-// DB runs the SQL of lists and searches. postgres.DB embeds it, so each exported method is a public name.
+// DB runs the SQL of lists and searches.
 type DB struct {
 	pool pg.Pool
 }

@@ -11,7 +11,7 @@ import (
 // OpenHead decrypts the head of a source's quarantined request.
 type OpenHead func(source int64, sealed string) (string, error)
 
-// DB runs the SQL of erasures. postgres.DB embeds it, so each exported method is a public name.
+// DB runs the SQL of erasures.
 type DB struct {
 	pool     pg.Pool
 	keys     *seal.Keyring

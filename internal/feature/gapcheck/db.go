@@ -2,8 +2,7 @@ package gapcheck
 
 import "github.com/inboxd/inboxd/internal/core/pg"
 
-// DB runs the gap check's SQL. postgres.DB embeds it, so each exported method is a public name. What only package
-// postgres needs is therefore a function.
+// DB runs the gap check's SQL.
 type DB struct{ pool pg.Pool }
 
 // NewDB returns a DB that runs its statements on pool.

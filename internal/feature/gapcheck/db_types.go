@@ -2,7 +2,6 @@ package gapcheck
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -126,19 +125,4 @@ func (db *DB) SkipIgnored(ctx context.Context, source int64, types []string, fro
 		return fmt.Errorf("skip ignored events: %w", pg.MapError(err))
 	}
 	return nil
-}
-
-const readLatestWebhook = `
-SELECT body FROM inbox_message
-WHERE source_id = @source AND octet_length(body) > 0 AND ` + isWebhook + ` ORDER BY id DESC LIMIT 1`
-
-// LatestWebhook returns the body of the latest message that a source has received from its provider, or nil.
-//
-// Deprecated: The gap check no longer uses it.
-func (db *DB) LatestWebhook(ctx context.Context, source int64) (body []byte, err error) {
-	err = db.pool.QueryRow(ctx, readLatestWebhook, pg.Planned, pgx.StrictNamedArgs{"source": source}).Scan(&body)
-	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
-		return nil, fmt.Errorf("read the source's latest message: %w", pg.MapError(err))
-	}
-	return body, nil
 }

@@ -25,7 +25,7 @@ type Registry interface {
 	RequestTrials(ctx context.Context, handlers []int64)
 }
 
-// DB runs the SQL of jobs. postgres.DB embeds it, so each exported method is a public name.
+// DB runs the SQL of jobs.
 type DB struct {
 	pool       pg.Pool
 	keys       *seal.Keyring

@@ -38,7 +38,7 @@ func (a Arrival) after(n int) Arrival {
 	return Arrival{Numbers: a.Numbers[n:], ReceivedAt: a.ReceivedAt[n:], Approved: a.Approved}
 }
 
-// DB runs the SQL of the quarantine. postgres.DB embeds it, so each exported method is a public name.
+// DB runs the SQL of the quarantine.
 type DB struct {
 	pool       pg.Pool
 	keys       *seal.Keyring

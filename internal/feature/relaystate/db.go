@@ -5,7 +5,7 @@ import (
 	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
-// DB runs the SQL of the relays' state. postgres.DB embeds it, so each exported method is a public name.
+// DB runs the SQL of the relays' state.
 type DB struct {
 	pool pg.Pool
 }

@@ -23,19 +23,13 @@ const (
 // IsRefusal reports whether a queue's stored problem is a refusal, and nothing else.
 func IsRefusal(problem string) bool { return strings.HasPrefix(problem, refusalLabel) }
 
-// Refusals implements optional.RefusalStore. It is separate from DB, whose methods are public names.
-type Refusals struct{ conn pg.Conn }
-
-// NewRefusals returns a Refusals that runs its statements on conn.
-func NewRefusals(conn pg.Conn) Refusals { return Refusals{conn} }
-
 const readRefusal = `
 SELECT coalesce((SELECT substring(problem FROM '` + refusalLabel + `(.*)')
                  FROM queue_state WHERE source_id = @source), '')`
 
 // QueueRefusal returns why a source's queue has refused its messages, or "".
-func (r Refusals) QueueRefusal(ctx context.Context, sourceID int64) (cause string, err error) {
-	if err := r.conn.QueryRow(ctx, readRefusal, pgx.StrictNamedArgs{"source": sourceID}).Scan(&cause); err != nil {
+func (db *DB) QueueRefusal(ctx context.Context, sourceID int64) (cause string, err error) {
+	if err := db.pool.QueryRow(ctx, readRefusal, pgx.StrictNamedArgs{"source": sourceID}).Scan(&cause); err != nil {
 		return "", fmt.Errorf("read a queue's refusal: %w", pg.MapError(err))
 	}
 	return cause, nil
@@ -48,8 +42,8 @@ SELECT id, @problem FROM source WHERE id = @source AND updated_at = @updated FOR
 ON CONFLICT (source_id) DO UPDATE SET problem = excluded.problem`
 
 // SaveQueueRefusal stores a refusal, unless the source has been changed since it was loaded.
-func (r Refusals) SaveQueueRefusal(ctx context.Context, source *inbox.Source, cause string) error {
-	_, err := r.conn.Exec(ctx, saveRefusal, pgx.StrictNamedArgs{
+func (db *DB) SaveQueueRefusal(ctx context.Context, source *inbox.Source, cause string) error {
+	_, err := db.pool.Exec(ctx, saveRefusal, pgx.StrictNamedArgs{
 		"source": source.ID, "updated": source.UpdatedAt, "problem": refusalLabel + inbox.ValidText(cause),
 	})
 	if err != nil {
@@ -62,8 +56,8 @@ const endRefusal = `
 UPDATE queue_state AS q SET problem = '' WHERE source_id = @source AND ` + storedRefusal + ` IS NOT NULL`
 
 // EndQueueRefusal removes a source's refusal. It writes nothing if there is none.
-func (r Refusals) EndQueueRefusal(ctx context.Context, sourceID int64) error {
-	if _, err := r.conn.Exec(ctx, endRefusal, pgx.StrictNamedArgs{"source": sourceID}); err != nil {
+func (db *DB) EndQueueRefusal(ctx context.Context, sourceID int64) error {
+	if _, err := db.pool.Exec(ctx, endRefusal, pgx.StrictNamedArgs{"source": sourceID}); err != nil {
 		return fmt.Errorf("end a queue's refusal: %w", pg.MapError(err))
 	}
 	return nil

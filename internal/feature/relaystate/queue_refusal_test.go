@@ -15,7 +15,7 @@ func TestQueueRefusal(t *testing.T) {
 	const cause = "the key can't be used"
 	f := storetest.New(t)
 	ctx := t.Context()
-	refusals := relaystate.NewRefusals(f.DB.Pool())
+	refusals := relaystate.NewDB(f.DB.Pool())
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -4,7 +4,7 @@ package retention
 
 import "github.com/inboxd/inboxd/internal/core/pg"
 
-// DB runs the SQL of retention and the archive. postgres.DB embeds it, so each exported method is a public name.
+// DB runs the SQL of retention and the archive.
 type DB struct {
 	pool pg.Pool
 }

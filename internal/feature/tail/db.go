@@ -6,7 +6,7 @@ import (
 	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
-// DB runs the SQL of the tail and of listeners. postgres.DB embeds it, so each exported method is a public name.
+// DB runs the SQL of the tail and of listeners.
 type DB struct {
 	pool      pg.Pool
 	itemTypes browse.ItemTypeReaders

@@ -55,7 +55,7 @@ func TestFormOfAnItem(t *testing.T) {
 			t.Errorf("%s: the function got %s, and the message has %s; want %s and %s",
 				name, got.Body, m.Body, c.want, c.body)
 		}
-		hasSignature := ProviderHeader(got).Get(originalPrefix+"Webhook-Signature") != ""
+		hasSignature := FunctionHeader(inbox.Claim{}, got).Get(originalPrefix+"Webhook-Signature") != ""
 		if isUnchanged := c.want == c.body; hasSignature != isUnchanged {
 			t.Errorf("%s: the provider's signature is passed on: %t, want %t", name, hasSignature, isUnchanged)
 		}

@@ -156,15 +156,6 @@ func (p *prepared) header(userAgent, source string, c inbox.Claim, m *inbox.Mess
 	return f.header
 }
 
-// ProviderHeader returns the headers that a message arrived with, including Content-Type, in the form in which
-// handlers receive them.
-func ProviderHeader(m *inbox.Message) http.Header {
-	f := headerBuilder{header: make(http.Header)}
-	f.addProvider(m.Headers)
-	f.addNonEmpty("Content-Type", m.ReceivedType())
-	return f.header
-}
-
 // addProvider adds the provider's headers, and escapes characters that HTTP doesn't allow. It returns the trace
 // context headers instead of adding them.
 func (f *headerBuilder) addProvider(headers inbox.Headers) (traceparent, tracestate []string) {

@@ -52,7 +52,7 @@ func TestOutgoingHeaders(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		header := ProviderHeader(out)
+		header := FunctionHeader(inbox.Claim{}, out)
 		if got := slices.Sorted(maps.Keys(header)); !slices.Equal(got, test.want) || string(out.Body) != test.body {
 			t.Errorf("%s: Outgoing has %q and %s, want %q and %s", test.name, got, out.Body, test.want, test.body)
 		}

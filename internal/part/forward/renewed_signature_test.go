@@ -270,7 +270,7 @@ func TestYoungSignatureAllocatesNothing(t *testing.T) {
 	e.handler.URL = "http://127.0.0.1:9"
 	builder := e.builder()
 	_, m := e.message()
-	header := ProviderHeader(m)
+	header := FunctionHeader(inbox.Claim{}, m)
 	for _, age := range []time.Duration{0, 20 * time.Second} {
 		if n := testing.AllocsPerRun(100, func() { builder.Renew(e.handler, m, header, signedAt.Add(age)) }); n > 0 {
 			t.Errorf("at the age of %s, Renew allocates %v times", age, n)

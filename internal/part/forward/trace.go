@@ -23,7 +23,8 @@ func appendTraceContext(dst []byte, c *inbox.Claim, received []string) (_ []byte
 	return append(dst, c.Traceparent...), keepState
 }
 
-// FunctionHeader is like ProviderHeader. While tracing is on, it adds the attempt's traceparent and tracestate.
+// FunctionHeader returns the headers that a message arrived with, including Content-Type, in the form in which handlers
+// receive them. While tracing is on, it adds the attempt's traceparent and tracestate.
 func FunctionHeader(c inbox.Claim, m *inbox.Message) http.Header {
 	f := headerBuilder{header: make(http.Header)}
 	traceparent, tracestate := f.addProvider(m.Headers)

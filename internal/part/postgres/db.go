@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/inboxd/inboxd/internal/core/delivery"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/core/sourcekeys"
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -30,7 +29,6 @@ type DB struct {
 	pool             configuredPool
 	missedPartitions atomic.Int64
 	lostNotices      atomic.Int64
-	deliveries       *delivery.Store // not embedded, which would promise its methods
 	sourceKeys       sourcekeys.Reader
 	conditionMu      sync.Mutex // serializes Condition
 	// The database's clock minus Go's in nanoseconds, as of the last snapshot check.

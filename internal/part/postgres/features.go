@@ -25,6 +25,7 @@ import (
 
 // The aliases keep the embedded fields unexported.
 type (
+	deliveries   = delivery.Store
 	gapDB        = gapcheck.DB
 	jobDB        = jobs.DB
 	erasureDB    = erasure.DB
@@ -48,6 +49,7 @@ type (
 
 // features gives DB the methods of the features that keep their SQL in their own packages.
 type features struct {
+	*deliveries
 	*gapDB
 	*jobDB
 	*erasureDB

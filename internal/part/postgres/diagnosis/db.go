@@ -4,7 +4,7 @@ package diagnosis
 
 import "github.com/inboxd/inboxd/internal/core/pg"
 
-// DB runs the SQL of the diagnosis. postgres.DB embeds it, so each exported method is a public name.
+// DB runs the SQL of the diagnosis.
 type DB struct {
 	pool pg.Pool
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// DB runs the SQL of the statistics. postgres.DB embeds it, so each exported method is a public name.
+// DB runs the SQL of the statistics.
 type DB struct {
 	pool pg.Pool
 	core Core
