@@ -14,7 +14,7 @@ import (
 
 // eventFacts describes the event list of a source's provider. It returns nil if the source can't have a gap check.
 func (s *server) eventFacts(source *inbox.Source) *providers.EventFacts {
-	if s.cfg.Gaps == nil || s.cfg.Catalog == nil || !source.TakesRequests() {
+	if !source.TakesRequests() {
 		return nil
 	}
 	if p, ok := s.cfg.Catalog.Provider(source.Provider); ok {

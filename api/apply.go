@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
@@ -74,9 +73,6 @@ var errRollBack = errors.New("roll back")
 // apply runs the API's own operations in one transaction, so that each of their checks applies. A dry run runs
 // them on a store that keeps nothing.
 func (s *server) apply(ctx context.Context, in *ApplyRequest) (Applied, error) {
-	if s.cfg.Transact == nil {
-		return Applied{}, conflict("This instance can't apply a configuration.")
-	}
 	if in.Sources == nil && in.Handlers == nil {
 		return Applied{}, invalid("sources", "is required if handlers is omitted. To list no entries, send []")
 	}
@@ -85,13 +81,12 @@ func (s *server) apply(ctx context.Context, in *ApplyRequest) (Applied, error) {
 	}
 	ctx = context.WithValue(ctx, applyKey{}, in)
 	probes := &brokerProbes{ping: s.cfg.Ping, results: make(map[brokerProbe]inbox.Result)}
-	auditor, canAudit := s.cfg.Store.(optional.DryRunAuditor)
 	var audited []string
 	for {
 		var a *applier
 		err := s.transact(ctx, or(in.DryRun, false), func(store ApplyStore) error {
 			a = newApplier(s.cfg, store, in, probes)
-			a.mayCompare = canAudit && scope(ctx).Everything()
+			a.mayCompare = scope(ctx).Everything()
 			if err := a.run(ctx); err != nil {
 				return err
 			}
@@ -103,7 +98,7 @@ func (s *server) apply(ctx context.Context, in *ApplyRequest) (Applied, error) {
 		if a != nil && !slices.Equal(a.compared, audited) { // a refusal can show the result of a comparison too
 			by := actor(ctx)
 			by.Note = "compared secrets and changed nothing"
-			if err := auditor.AuditDryRun(ctx, by, in.Owner, a.compared); err != nil {
+			if err := s.cfg.Store.AuditDryRun(ctx, by, in.Owner, a.compared); err != nil {
 				return Applied{}, err
 			}
 			audited = a.compared
@@ -121,7 +116,7 @@ func (s *server) apply(ctx context.Context, in *ApplyRequest) (Applied, error) {
 // without taking all of the API's connections. Dry runs have their own turn, so they never delay an apply.
 func (s *server) transact(ctx context.Context, dryRun bool, work func(ApplyStore) error) error {
 	turn, run := s.applies, s.cfg.Transact
-	if dryRun && s.cfg.DryRun != nil {
+	if dryRun {
 		turn, run = s.dryRuns, s.cfg.DryRun
 	}
 	select {
@@ -199,10 +194,8 @@ func newApplier(c Config, store ApplyStore, in *ApplyRequest, probes *brokerProb
 	c.Changed = nil
 	c.SourceHealth = nil
 	c.HandlerHealth = nil
-	if c.AsProvider != nil { // the snapshot is only used for warnings in responses, which an apply drops
-		empty := &inbox.Snapshot{}
-		c.AsProvider = &asprovider.Builder{Sheets: c.AsProvider.Sheets, Snapshot: func() *inbox.Snapshot { return empty }}
-	}
+	empty := &inbox.Snapshot{} // the snapshot is only used for warnings in responses, which an apply drops
+	c.AsProvider = &asprovider.Builder{Sheets: c.AsProvider.Sheets, Snapshot: func() *inbox.Snapshot { return empty }}
 	if c.Ping != nil {
 		c.Ping = probes.lookUp
 	}

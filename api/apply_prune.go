@@ -184,7 +184,7 @@ func (a *applier) pruneHandler(ctx context.Context, name string, id int64) (*int
 
 // pruneSource deletes a source, and reports what that does to its deliveries and its quarantine.
 func (a *applier) pruneSource(ctx context.Context, name string, id int64) error {
-	if pool := a.api.pool(); pool != nil {
+	if pool := a.api.cfg.Store.Pool(); pool != nil {
 		for _, warning := range affected.ByDeletedSource(ctx, pool, within(ctx), id) {
 			a.note("", "%s", warning)
 		}

@@ -55,7 +55,7 @@ func (a *applier) applySource(ctx context.Context, path string, in *NewSource) e
 	}
 	a.noteFault(path, object, after.MissingSecrets(), after.SecretFault)
 	a.noteAPIKey(path, after)
-	for _, warning := range a.api.secretWarnings(after) {
+	for _, warning := range a.api.cfg.Checker.SecretWarnings(after) {
 		a.note(path+"."+warning.Field, "%s", warning.Detail)
 	}
 	for _, warning := range a.api.lossWarnings(after) {

@@ -13,8 +13,6 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
-var errNoAsProvider = &apiError{kind: ProblemConflict, detail: "This instance can't sign as a provider."}
-
 // sourcesFor returns the sources for the grants and the loops of a changed handler.
 func (s *server) sourcesFor(ctx context.Context, needed bool) ([]*inbox.Source, error) {
 	if !needed {
@@ -26,13 +24,7 @@ func (s *server) sourcesFor(ctx context.Context, needed bool) ([]*inbox.Source, 
 // checkAsProvider refuses the settings that contradict as_provider. The caller has checked that the token is an admin
 // of all the handler's sources; see checkSubscriptions.
 func (s *server) checkAsProvider(h *inbox.Handler) error {
-	if s.cfg.AsProvider != nil {
-		return orInvalid(asprovider.Check(h))
-	}
-	if h.AsProvider || h.SignedURL != "" || h.CheckAnswer {
-		return invalid("as_provider", "is not supported by this program")
-	}
-	return nil
+	return orInvalid(asprovider.Check(h))
 }
 
 // showOneHandler is like handlersWithHealth, and adds the warnings about as_provider.
@@ -43,9 +35,6 @@ func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew boo
 	if isNew && h.Format == inbox.FormatPagerDuty {
 		shown.Warnings = append(shown.Warnings, urgencyWarning)
 	}
-	if s.cfg.AsProvider == nil {
-		return shown
-	}
 	if h.AsProvider {
 		limits := s.cfg.AsProvider.Limits(ctx, h, h.SubscribesTo, s.visibleSources(ctx))
 		shown.Warnings = append(shown.Warnings, limits...)
@@ -55,7 +44,7 @@ func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew boo
 
 // suggestAsProvider advises as_provider for a new handler that may need it, unless the caller has made that choice.
 func (s *server) suggestAsProvider(ctx context.Context, h *inbox.Handler, choice *bool) []string {
-	if choice != nil || s.cfg.AsProvider == nil || applying(ctx) != nil {
+	if choice != nil || applying(ctx) != nil {
 		return nil
 	}
 	if advice, ok := asprovider.Suggest(ctx, s.cfg.AsProvider.Sheets, h, s.visibleSources(ctx)); ok {
@@ -73,9 +62,6 @@ func (s *server) visibleSources(ctx context.Context) []*inbox.Source {
 
 // signsWithSecret reports whether the apps behind handlers with as_provider check the source's secret.
 func (s *server) signsWithSecret(source *inbox.Source) bool {
-	if s.cfg.AsProvider == nil {
-		return false
-	}
 	scheme, _ := s.cfg.AsProvider.Sheets.ResignScheme(source)
 	return scheme.Kind == resign.SharedSecret || scheme.Kind == resign.PlainSecret
 }
@@ -100,9 +86,6 @@ func (s *server) appsNeedSecret(ctx context.Context, source *inbox.Source, overl
 
 // signatureLifetime returns how long a source's signature is valid, if as_provider would replace it.
 func (s *server) signatureLifetime(source *inbox.Source) *string {
-	if s.cfg.AsProvider == nil {
-		return nil
-	}
 	if lifetime := asprovider.Lifetime(s.cfg.AsProvider.Sheets, source); lifetime > 0 {
 		return new(formatDuration(lifetime))
 	}
@@ -111,7 +94,7 @@ func (s *server) signatureLifetime(source *inbox.Source) *string {
 
 // checkTestEvent keeps all but admins from sending a sample that an app would take for the provider's own event.
 func (s *server) checkTestEvent(ctx context.Context, source string) error {
-	if isAdmin(ctx) || s.cfg.AsProvider == nil {
+	if isAdmin(ctx) {
 		return nil
 	}
 	if slices.ContainsFunc(s.cfg.AsProvider.Snapshot().Handlers, func(h *inbox.Handler) bool {
@@ -125,9 +108,6 @@ func (s *server) checkTestEvent(ctx context.Context, source string) error {
 
 // checkListenerAsProvider refuses a listener that can't get signed requests, and returns its warnings.
 func (s *server) checkListenerAsProvider(ctx context.Context, l *inbox.Listener) ([]string, error) {
-	if s.cfg.AsProvider == nil {
-		return nil, errNoAsProvider
-	}
 	if !isAdmin(ctx) {
 		return nil, forbidden("Signing as the provider needs a token with the role admin, because it uses the " +
 			"sources' secrets.")
@@ -140,9 +120,6 @@ func (s *server) checkListenerAsProvider(ctx context.Context, l *inbox.Listener)
 func (s *server) SignAsProvider(
 	ctx context.Context, request SignAsProviderRequestObject,
 ) (SignAsProviderResponseObject, error) {
-	if s.cfg.AsProvider == nil || s.cfg.Listeners == nil {
-		return nil, errNoAsProvider
-	}
 	in := request.Body
 	attempt := asprovider.Attempt{SignedURL: or(in.SignedURL, ""), Retry: or(in.Retry, 0)}
 	if attempt.SignedURL != "" {

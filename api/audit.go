@@ -5,13 +5,16 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // AuditStore reads the audit log.
 type AuditStore interface {
 	ListAudit(ctx context.Context, f inbox.AuditFilter, after int64, limit int) (inbox.AuditPage, error)
+	// SummarizeAudit is like ListAudit, for the parameter summary.
+	SummarizeAudit(ctx context.Context, f inbox.AuditFilter, after int64, limit int) (inbox.AuditPage, error)
+	// AuditDryRun records that a dry run has compared secrets.
+	AuditDryRun(ctx context.Context, by inbox.Actor, owner string, compared []string) error
 }
 
 // ListAudit handles GET /audit.
@@ -40,8 +43,8 @@ func (s *server) ListAudit(ctx context.Context, request ListAuditRequestObject) 
 		return nil, err
 	}
 	read := s.cfg.Store.ListAudit
-	if store, ok := s.cfg.Store.(optional.AuditSummarizer); ok && or(p.Summary, false) {
-		read = store.SummarizeAudit
+	if or(p.Summary, false) {
+		read = s.cfg.Store.SummarizeAudit
 	}
 	page, err := read(ctx, f, after, or(p.Limit, defaultLimit))
 	if err != nil {

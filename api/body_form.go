@@ -13,9 +13,6 @@ import (
 
 // splits reports whether a source stores each item of a request as a message.
 func (s *server) splits(source *inbox.Source) bool {
-	if s.cfg.Catalog == nil {
-		return false
-	}
 	scheme, _ := s.cfg.Catalog.ResignScheme(source) // a source without a usable sheet stores nothing
 	return scheme.Splits
 }

@@ -13,10 +13,6 @@ func dryRun[Response any](
 	ctx context.Context, s *server, change func(draft *server) (Response, error),
 ) (Response, error) {
 	var response Response
-	if s.cfg.Transact == nil {
-		return response, conflict("This instance can't make a dry run.")
-	}
-
 	err := s.transact(ctx, true, func(store ApplyStore) (err error) {
 		draft := &server{cfg: s.cfg}
 		draft.cfg.Store = store

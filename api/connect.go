@@ -17,9 +17,6 @@ import (
 func (s *server) ConnectProvider(
 	ctx context.Context, request ConnectProviderRequestObject,
 ) (ConnectProviderResponseObject, error) {
-	if s.cfg.Transact == nil || s.cfg.Catalog == nil {
-		return nil, conflict("This instance can't create a source and a handler together.")
-	}
 	in := request.Body
 	dryRun := or(request.Body.DryRun, false)
 	if !inbox.IsWebURL(in.URL) {

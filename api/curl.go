@@ -132,7 +132,7 @@ func (s *server) GetDeliveryRequest(
 	if err != nil {
 		return nil, err
 	}
-	asProvider := handlers[i].AsProvider && s.cfg.AsProvider != nil && isAdmin(ctx)
+	asProvider := handlers[i].AsProvider && isAdmin(ctx)
 	if !asProvider {
 		m.Headers = m.Headers.Shown(signature)
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/core/browse"
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -89,10 +88,7 @@ func (s *server) GetDelivery(ctx context.Context, request GetDeliveryRequestObje
 
 // showWait returns nil unless the delivery waits for an attempt.
 func (s *server) showWait(ctx context.Context, id inbox.DeliveryID) (*Wait, error) {
-	if s.pool() == nil {
-		return nil, nil
-	}
-	w, err := browse.WhyWaiting(ctx, s.pool(), id)
+	w, err := browse.WhyWaiting(ctx, s.cfg.Store.Pool(), id)
 	if err != nil || w.Reason == "" {
 		return nil, err
 	}
@@ -115,7 +111,7 @@ func (s *server) RetryDelivery(
 	if err != nil {
 		return nil, orNotFound(err, "delivery", request.ID)
 	}
-	s.wake()
+	s.cfg.Ready()
 	return RetryDelivery200JSONResponse(showDelivery(d)), nil
 }
 
@@ -145,14 +141,14 @@ func (s *server) finish(ctx context.Context, text string, in *ParkedAction, resu
 	}
 	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 	finish := s.cfg.Store.Finish
-	if store, ok := s.cfg.Store.(optional.FailedFinisher); ok && or(in.Failed, false) {
-		finish = store.FinishFailed
+	if or(in.Failed, false) {
+		finish = s.cfg.Store.FinishFailed
 	}
 	d, err := finish(ctx, by, id, in.ClaimSeq, result)
 	if err != nil {
 		return Delivery{}, orNotFound(err, "delivery", text)
 	}
-	s.wake() // the next delivery with the same ordering key may be ready now
+	s.cfg.Ready() // the next delivery with the same ordering key may be ready now
 	return showDelivery(d), nil
 }
 

@@ -13,8 +13,7 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// ErasureStore erases messages, and stores the erasures that the leader runs. If Config.Store doesn't implement it,
-// erasures are refused.
+// ErasureStore erases messages, and stores the erasures that the leader runs.
 type ErasureStore interface {
 	// EraseMessage returns ErrConflict and changes nothing if an unfinished delivery prevents the erasure, or if
 	// confirmed isn't nil and lacks something that would be erased.
@@ -33,22 +32,10 @@ type ErasureStore interface {
 	CancelErasure(ctx context.Context, by inbox.Actor, id int64) (inbox.Erasure, error)
 }
 
-func (s *server) erasures() (ErasureStore, error) {
-	store, ok := s.cfg.Store.(ErasureStore)
-	if !ok {
-		return nil, conflict("This instance can't erase messages.")
-	}
-	return store, nil
-}
-
 // EraseMessage handles POST /messages/{id}/erase.
 func (s *server) EraseMessage(
 	ctx context.Context, request EraseMessageRequestObject,
 ) (EraseMessageResponseObject, error) {
-	store, err := s.erasures()
-	if err != nil {
-		return nil, err
-	}
 	id, err := s.messageReference(request.ID)
 	if err != nil {
 		return nil, orNotFound(err, "message", request.ID)
@@ -61,12 +48,12 @@ func (s *server) EraseMessage(
 	}
 	discard := or(request.Body.DiscardUnfinished, false)
 	if or(in.DryRun, false) {
-		report, err = store.PlanEraseMessage(ctx, id, discard)
+		report, err = s.cfg.Store.PlanEraseMessage(ctx, id, discard)
 	} else if err = checkErasureReason(in.Reason, in.Note, ""); err == nil {
 		by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
-		report, err = store.EraseMessage(ctx, by, id, discard, confirmed)
+		report, err = s.cfg.Store.EraseMessage(ctx, by, id, discard, confirmed)
 		if err == nil && discard {
-			s.wake() // the next delivery with the same ordering key may be ready now
+			s.cfg.Ready() // the next delivery with the same ordering key may be ready now
 		}
 	}
 	if err != nil {
@@ -93,10 +80,6 @@ func checkErasureReason(reason, note *string, text string) error {
 func (s *server) CreateErasure(
 	ctx context.Context, request CreateErasureRequestObject,
 ) (CreateErasureResponseObject, error) {
-	store, err := s.erasures()
-	if err != nil {
-		return nil, err
-	}
 	in := request.Body
 	filter, err := s.erasureFilter(ctx, in.Filter)
 	if err != nil {
@@ -113,7 +96,7 @@ func (s *server) CreateErasure(
 		Handler: or(in.Filter.Handler, ""), Selection: or(in.Selection, ""),
 	}
 	if or(in.DryRun, false) {
-		report, err := s.planErasure(ctx, store, e, in.Cursor)
+		report, err := s.planErasure(ctx, e, in.Cursor)
 		return CreateErasure200JSONResponse(report), err
 	}
 	if in.Cursor != nil {
@@ -122,7 +105,8 @@ func (s *server) CreateErasure(
 	if err := checkErasureReason(in.Reason, in.Note, filter.Text); err != nil {
 		return nil, err
 	}
-	if err := store.CreateErasure(ctx, withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note}), e); err != nil {
+	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
+	if err := s.cfg.Store.CreateErasure(ctx, by, e); err != nil {
 		return nil, err
 	}
 	return CreateErasure201JSONResponse(showErasure(e)), nil
@@ -147,7 +131,7 @@ func (s *server) erasureFilter(ctx context.Context, in ErasureFilter) (f inbox.E
 // planErasure returns one page of a dry run. The cursor's checksum omits the text and the expression, because it would
 // be a hash of personal data.
 func (s *server) planErasure(
-	ctx context.Context, store ErasureStore, e *inbox.Erasure, cursor *string,
+	ctx context.Context, e *inbox.Erasure, cursor *string,
 ) (ErasureReport, error) {
 	const format = "%t %d"
 	var from inbox.ErasureCursor
@@ -166,7 +150,7 @@ func (s *server) planErasure(
 		return ErasureReport{}, err
 	}
 	defer end()
-	report, err := store.PlanErasure(ctx, e.Filter, e.Discard, from)
+	report, err := s.cfg.Store.PlanErasure(ctx, e.Filter, e.Discard, from)
 	shown := showErasureReport(report)
 	shown.Searched = &Searched{
 		Messages: report.Searched, Failed: report.Undecided, Failure: some(report.Failure),
@@ -182,16 +166,12 @@ func (s *server) planErasure(
 func (s *server) ListErasures(
 	ctx context.Context, request ListErasuresRequestObject,
 ) (ListErasuresResponseObject, error) {
-	store, err := s.erasures()
-	if err != nil {
-		return nil, err
-	}
 	after, err := parseNumberCursor("erasures", nil, request.Params.Cursor)
 	if err != nil {
 		return nil, err
 	}
 	limit := or(request.Params.Limit, defaultLimit)
-	found, err := store.ListErasures(ctx, after, limit+1)
+	found, err := s.cfg.Store.ListErasures(ctx, after, limit+1)
 	if err != nil {
 		return nil, err
 	}
@@ -208,8 +188,8 @@ func (s *server) ListErasures(
 
 // GetErasure handles GET /erasures/{id}.
 func (s *server) GetErasure(ctx context.Context, request GetErasureRequestObject) (GetErasureResponseObject, error) {
-	e, err := s.withErasure(request.ID, func(store ErasureStore, id int64) (inbox.Erasure, error) {
-		return store.Erasure(ctx, id)
+	e, err := s.withErasure(request.ID, func(id int64) (inbox.Erasure, error) {
+		return s.cfg.Store.Erasure(ctx, id)
 	})
 	return GetErasure200JSONResponse(e), err
 }
@@ -218,22 +198,18 @@ func (s *server) GetErasure(ctx context.Context, request GetErasureRequestObject
 func (s *server) CancelErasure(
 	ctx context.Context, request CancelErasureRequestObject,
 ) (CancelErasureResponseObject, error) {
-	e, err := s.withErasure(request.ID, func(store ErasureStore, id int64) (inbox.Erasure, error) {
-		return store.CancelErasure(ctx, withReason(actor(ctx), request.Body), id)
+	e, err := s.withErasure(request.ID, func(id int64) (inbox.Erasure, error) {
+		return s.cfg.Store.CancelErasure(ctx, withReason(actor(ctx), request.Body), id)
 	})
 	return CancelErasure200JSONResponse(e), err
 }
 
 // withErasure passes the number in a path to call, and converts the result for a response.
-func (s *server) withErasure(text string, call func(ErasureStore, int64) (inbox.Erasure, error)) (Erasure, error) {
-	store, err := s.erasures()
-	if err != nil {
-		return Erasure{}, err
-	}
+func (s *server) withErasure(text string, call func(id int64) (inbox.Erasure, error)) (Erasure, error) {
 	var e inbox.Erasure
 	id, err := jobNumber(text)
 	if err == nil {
-		e, err = call(store, id)
+		e, err = call(id)
 	}
 	return showErasure(&e), orNotFound(err, "erasure", text)
 }

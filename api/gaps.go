@@ -37,21 +37,13 @@ type GapConfig struct {
 	Host func(*inbox.Source) (string, error)
 }
 
-var errNoGaps = &apiError{kind: ProblemConflict, detail: "This instance doesn't serve the gap check."}
-
 func (s *server) gapSource(ctx context.Context, name string) (*inbox.Source, error) {
-	if s.cfg.Gaps == nil {
-		return nil, errNoGaps
-	}
 	source, err := s.cfg.Store.Source(ctx, name)
 	return source, orNotFound(err, "source", name)
 }
 
 // ListGaps handles GET /gaps.
 func (s *server) ListGaps(ctx context.Context, _ ListGapsRequestObject) (ListGapsResponseObject, error) {
-	if s.cfg.Gaps == nil {
-		return nil, errNoGaps
-	}
 	sources, err := s.cfg.Store.Sources(ctx)
 	if err != nil {
 		return nil, err

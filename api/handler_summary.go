@@ -11,7 +11,7 @@ import (
 // describeNewHandler returns what the app of a new handler will get, and the warnings that POST /connect has about
 // such an app. The handler is stored already, so after an error there is neither.
 func (s *server) describeNewHandler(ctx context.Context, h *inbox.Handler) (summary *string, warnings []string) {
-	if applying(ctx) != nil || s.cfg.Catalog == nil || h.Format != "" {
+	if applying(ctx) != nil || h.Format != "" {
 		return nil, nil
 	}
 	sources, err := s.sourcesInReach(ctx)

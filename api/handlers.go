@@ -306,7 +306,7 @@ func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObje
 		return nil, orNotFound(err, "handler", request.Name)
 	}
 	var note string
-	if h.AsProvider && s.cfg.AsProvider != nil {
+	if h.AsProvider {
 		if checkSubscriptions(scope(ctx), h.Sources) != nil {
 			return nil, forbidden("The handler's ping is signed with the secret of a source outside the token's scope.")
 		}

@@ -24,9 +24,11 @@ import (
 
 	"github.com/inboxd/inboxd"
 	"github.com/inboxd/inboxd/api"
+	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/feature/lookup"
+	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/seal"
@@ -58,6 +60,10 @@ type checker struct{ catalog *providers.Catalog }
 func (checker) CheckHost(host string) error { return egress.New(egress.Policy{}).CheckHost(host) }
 
 func (checker) Certificate(*inbox.Handler) *x509.Certificate { return nil }
+
+func (checker) SecretWarnings(*inbox.Source) []*inbox.InvalidError { return nil }
+
+func (checker) AdditionalSecretName(*inbox.Source, inbox.Secret) string { return "" }
 
 func (c checker) SignatureHeader(s *inbox.Source) string { return c.catalog.SignatureHeader(s) }
 
@@ -121,9 +127,17 @@ func newGatewayWithSheets(t *testing.T, folder string) *gateway {
 	var log bytes.Buffer
 	g.handler = api.New(api.Config{
 		Store: db, Checker: checker{catalog}, Changed: func(context.Context) { g.changed++ }, Ready: func() { g.ready++ },
-		Listeners: &api.ListenerConfig{Store: db, Header: func(string, *inbox.Message) http.Header { return nil }},
-		Lookup:    lookup.NewDB(db.Pool()),
-		Gaps:      &api.GapConfig{Store: db},
+		Listeners:  &api.ListenerConfig{Store: db, Header: func(string, *inbox.Message) http.Header { return nil }},
+		AsProvider: &asprovider.Builder{Sheets: catalog, Snapshot: func() *inbox.Snapshot { return &inbox.Snapshot{} }},
+		Transforms: &api.TransformConfig{
+			SentBody: db.SentBody, InForm: func(_ *inbox.Handler, m *inbox.Message) *inbox.Message { return m },
+		},
+		Tenants:      tenants.NewDB(db.Pool()),
+		Effective:    func(*inbox.Source) *api.EffectiveSourceSettings { return nil },
+		CanTest:      func(string) bool { return false },
+		Installation: func() string { return "" },
+		Lookup:       lookup.NewDB(db.Pool()),
+		Gaps:         &api.GapConfig{Store: db},
 		Transact: func(ctx context.Context, work func(api.ApplyStore) error) error {
 			return db.Apply(ctx, func(tx postgres.ApplyTx) error { return work(tx) })
 		},

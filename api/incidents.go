@@ -33,11 +33,9 @@ func (s *server) ListIncidents(
 	if f.Before, err = parseNumberCursor("incidents", cursorFilter, p.Cursor); err != nil {
 		return nil, err
 	}
-	var found []health.Incident
-	if s.cfg.Incidents != nil {
-		if found, err = s.cfg.Incidents(ctx, f); err != nil {
-			return nil, err
-		}
+	found, err := s.cfg.Incidents(ctx, f)
+	if err != nil {
+		return nil, err
 	}
 	list := ListIncidents200JSONResponse{Items: make([]Incident, min(len(found), limit))}
 	for i := range list.Items {

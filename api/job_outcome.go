@@ -7,8 +7,7 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// RetryStore is an optional extension of Store that reports the results of retries and replays. If the Store doesn't
-// implement it, responses omit job outcomes and holds.
+// RetryStore reports the results of retries and replays.
 type RetryStore interface {
 	// JobOutcomes returns the outcome of each job. The outcome is nil for a job that neither retries nor replays.
 	JobOutcomes(ctx context.Context, jobs []inbox.Job) ([]*inbox.JobOutcome, error)
@@ -22,11 +21,7 @@ func (s *server) showJobs(ctx context.Context, jobs ...inbox.Job) ([]Job, error)
 	for i := range jobs {
 		shown[i] = showJob(&jobs[i])
 	}
-	store, ok := s.cfg.Store.(RetryStore)
-	if !ok {
-		return shown, nil
-	}
-	outcomes, err := store.JobOutcomes(ctx, jobs)
+	outcomes, err := s.cfg.Store.JobOutcomes(ctx, jobs)
 	for i, o := range outcomes {
 		if o != nil {
 			shown[i].Outcome = showJobOutcome(o, within(ctx))
@@ -58,11 +53,7 @@ func showJobOutcome(o *inbox.JobOutcome, reach *inbox.Reach) *JobOutcome {
 
 // showHold returns nil if nothing blocks the delivery.
 func (s *server) showHold(ctx context.Context, id inbox.DeliveryID) (*Hold, error) {
-	store, ok := s.cfg.Store.(RetryStore)
-	if !ok {
-		return nil, nil
-	}
-	hold, err := store.DeliveryHold(ctx, id)
+	hold, err := s.cfg.Store.DeliveryHold(ctx, id)
 	if err != nil || hold.Obstacle == "" {
 		return nil, err
 	}

@@ -23,9 +23,6 @@ func (s *server) checkRepair(in *NewJob, f *inbox.Filter) error {
 		return invalid("filter.out_of_order",
 			"requires the action replay and handler, and takes no other filter than message_type")
 	}
-	if s.pool() == nil {
-		return conflict("This instance can't restore an order.")
-	}
 	return nil
 }
 
@@ -51,7 +48,7 @@ func (s *server) chooseRepair(ctx context.Context, job *inbox.Job) (chosen repai
 			request.Types = append(request.Types, glob)
 		}
 	}
-	advice, err := orderbreak.ToResend(ctx, s.pool(), orderbreak.SheetsOf(s.cfg.Catalog, sources), request)
+	advice, err := orderbreak.ToResend(ctx, s.cfg.Store.Pool(), orderbreak.SheetsOf(s.cfg.Catalog, sources), request)
 	if err != nil {
 		return chosen, err
 	}
@@ -106,12 +103,8 @@ func (s *server) DismissOrder(
 	if err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
 	}
-	if s.pool() == nil {
-		return nil, conflict("This instance keeps no record of broken orders.")
-	}
-
 	in := or(request.Body, OrderDismissal{})
 	by := withReason(actor(ctx), &Reason{Reason: in.Reason})
-	n, err := orderbreak.Dismiss(ctx, s.pool(), by, within(ctx), h, or(in.FoundUntil, Time{}).Time)
+	n, err := orderbreak.Dismiss(ctx, s.cfg.Store.Pool(), by, within(ctx), h, or(in.FoundUntil, Time{}).Time)
 	return DismissOrder200JSONResponse{Dismissed: n}, err
 }

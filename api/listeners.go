@@ -47,14 +47,9 @@ const (
 	listenerList = "listener"
 )
 
-var errNoListeners = &apiError{kind: ProblemConflict, detail: "This instance doesn't serve listeners."}
-
 // ListListeners handles GET /listeners.
 func (s *server) ListListeners(ctx context.Context, _ ListListenersRequestObject) (ListListenersResponseObject, error) {
 	list := ListListeners200JSONResponse{Items: []Listener{}}
-	if s.cfg.Listeners == nil {
-		return list, nil
-	}
 	listeners, err := s.cfg.Listeners.Store.ListListeners(ctx)
 	for _, l := range listeners {
 		if l.TokenID == actor(ctx).TokenID || checkSubscriptions(scope(ctx), l.Sources) == nil {
@@ -68,9 +63,6 @@ func (s *server) ListListeners(ctx context.Context, _ ListListenersRequestObject
 func (s *server) CreateListener(
 	ctx context.Context, request CreateListenerRequestObject,
 ) (CreateListenerResponseObject, error) {
-	if s.cfg.Listeners == nil {
-		return nil, errNoListeners
-	}
 	in := request.Body
 	all := []string{"*"}
 	l := &inbox.Listener{Name: in.Name, Sources: all, MessageTypes: all, Target: or(in.To, "")}
@@ -116,9 +108,6 @@ func (s *server) CreateListener(
 func (s *server) DeleteListener(
 	ctx context.Context, request DeleteListenerRequestObject,
 ) (DeleteListenerResponseObject, error) {
-	if s.cfg.Listeners == nil {
-		return nil, errNoListeners
-	}
 	err := s.cfg.Listeners.Store.DeleteListener(ctx, actor(ctx), request.Name)
 	return DeleteListener204Response{}, orNotFound(err, "listener", request.Name)
 }
@@ -127,9 +116,6 @@ func (s *server) DeleteListener(
 func (s *server) PullMessages(
 	ctx context.Context, request PullMessagesRequestObject,
 ) (PullMessagesResponseObject, error) {
-	if s.cfg.Listeners == nil {
-		return nil, errNoListeners
-	}
 	in := request.Body
 	leave, err := s.listenerPolls.enter(ctx)
 	if err != nil {

@@ -99,9 +99,6 @@ func showExcerpt(excerpts map[int64]browse.Excerpt, message int64) *Match {
 
 // sourcesInIndexing returns the names of the token's sources whose stored messages aren't all indexed yet.
 func (s *server) sourcesInIndexing(ctx context.Context) (names []string, err error) {
-	if s.cfg.Lookup == nil {
-		return nil, nil
-	}
 	unfinished, err := s.cfg.Lookup.Unfinished(ctx)
 	for _, i := range unfinished {
 		if within(ctx).Source(i.SourceID) {
@@ -140,9 +137,6 @@ func (s *server) indexedSource(ctx context.Context, name string) (*inbox.Source,
 	source, err := s.cfg.Store.Source(ctx, name)
 	if err != nil {
 		return nil, orNotFound(err, "source", name)
-	}
-	if s.cfg.Lookup == nil {
-		return nil, conflict("This instance can't index lookup keys.")
 	}
 	return source, nil
 }

@@ -31,11 +31,11 @@ func trimTypes(body any) (all []string) {
 // it would read messages for each of its handlers while it holds its locks.
 func (s *server) spellingWarnings(ctx context.Context, before, after *inbox.Handler) (warnings []string) {
 	same := slices.Equal(before.MessageTypes, after.MessageTypes) && slices.Equal(before.Sources, after.Sources)
-	if same || slices.Contains(after.MessageTypes, "*") || applying(ctx) != nil || s.pool() == nil {
+	if same || slices.Contains(after.MessageTypes, "*") || applying(ctx) != nil {
 		return nil
 	}
 	sources, _ := s.sourcesInReach(ctx) // the handler is stored already, so its response must not fail
-	found, _ := browse.MisspelledTypes(ctx, s.pool(), nil, sources, after)
+	found, _ := browse.MisspelledTypes(ctx, s.cfg.Store.Pool(), nil, sources, after)
 	for _, m := range found {
 		warnings = append(warnings, m.Problem()+
 			audience.Choose(ctx, " You can add that type to the subscription.", " To add that type, run: "+m.Command()))

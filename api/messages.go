@@ -159,7 +159,7 @@ func (s *server) messageReference(text string) (int64, error) {
 	if !ok {
 		return 0, fmt.Errorf("%w: %w", inbox.ErrNotFound, needsNumber(text))
 	}
-	if name != "" && (s.cfg.Installation == nil || name != s.cfg.Installation()) {
+	if name != "" && name != s.cfg.Installation() {
 		return 0, inbox.ErrNotFound
 	}
 	return messageNumber(inbox.FormatMessage(number))

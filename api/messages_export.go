@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/core/browse"
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/spreadsheet"
 )
@@ -36,17 +35,13 @@ func (s *server) ExportMessages(
 		return nil, err
 	}
 	setStatuses(&sel.Filter, request.Params.Status)
-	store, err := s.payloads()
-	if err != nil {
-		return nil, err
-	}
 	return exportResponse(func(w http.ResponseWriter) error {
 		leave, err := s.streams.enter(ctx)
 		if err != nil {
 			return err
 		}
 		defer leave()
-		e := messageExport{server: s, store: store, sel: sel, w: w, signatures: make(map[int64]string)}
+		e := messageExport{server: s, sel: sel, w: w, signatures: make(map[int64]string)}
 		e.isCSV = or(request.Params.Format, ExportJSONLines) == ExportCSV
 		e.hasEndLine = !e.isCSV || or(request.Params.EndLine, false)
 		if err = e.run(ctx); err == nil || !e.started {
@@ -67,7 +62,6 @@ func (s *server) ExportMessages(
 // messageExport writes one export.
 type messageExport struct {
 	*server
-	store      optional.PayloadStore
 	sel        selection
 	w          http.ResponseWriter
 	isCSV      bool
@@ -186,7 +180,7 @@ func (e *messageExport) readPage(
 func (e *messageExport) writePiece(ctx context.Context, piece []*inbox.MessageState) error {
 	read, cancel := context.WithTimeout(ctx, exportPageTimeout)
 	defer cancel()
-	if err := e.store.AddPayloads(read, piece); err != nil {
+	if err := e.cfg.Store.AddPayloads(read, piece); err != nil {
 		return err
 	}
 	for _, m := range piece {

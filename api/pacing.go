@@ -46,7 +46,7 @@ func (s *server) pacingWarnings(ctx context.Context, h *inbox.Handler) (warnings
 		warnings = append(warnings, "The tenant rate limits nothing, because none of the handler's sources has a "+
 			"tenant key. Set a source's tenant key.")
 	}
-	if h.LatestOnly && s.cfg.Catalog != nil {
+	if h.LatestOnly {
 		warnings = append(warnings, s.objectWarnings(h, sources)...)
 	}
 	return warnings

@@ -49,7 +49,7 @@ func (s *server) ReplayMessage(
 	if err != nil && r.dryRun { // a real replay has happened, and must not look failed
 		return nil, err
 	}
-	s.wake()
+	s.cfg.Ready()
 	late := lateAmong(r.message.Deliveries, queued)
 	leftOut := failedHandlers(slices.DeleteFunc(r.message.Deliveries, func(d inbox.DeliveryState) bool {
 		return slices.ContainsFunc(queued, func(q inbox.DeliveryState) bool { return q.DeliveryID == d.DeliveryID })

@@ -10,7 +10,7 @@ import (
 
 // risksOf returns the risks of sending deliveries of one message again. With failed, they are retried.
 func (s *server) risksOf(ctx context.Context, deliveries []inbox.DeliveryState, failed bool) (inbox.Risks, error) {
-	if len(deliveries) == 0 || s.pool() == nil {
+	if len(deliveries) == 0 {
 		return inbox.Risks{}, nil
 	}
 	handlers, err := s.cfg.Store.Handlers(ctx)
@@ -28,7 +28,7 @@ func (s *server) risksOf(ctx context.Context, deliveries []inbox.DeliveryState, 
 	for _, d := range deliveries {
 		ids = append(ids, d.DeliveryID)
 	}
-	return risks.OfRetry(ctx, s.pool(), handlers, ids)
+	return risks.OfRetry(ctx, s.cfg.Store.Pool(), handlers, ids)
 }
 
 func showMayRepeat(r inbox.Risks) map[string][]RepeatCause {

@@ -75,9 +75,6 @@ func (s *server) AcceptFinding(
 
 // missingSafeguards reviews what an admin with the token's scope could change.
 func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missing, _ error) {
-	if s.cfg.Safeguards == nil || s.cfg.Catalog == nil {
-		return nil, conflict("This instance can't check the safeguards.")
-	}
 	sources, err := s.sourcesInReach(ctx)
 	if err != nil {
 		return nil, err
@@ -127,9 +124,6 @@ func (s *server) missingSafeguards(ctx context.Context) (missing []connect.Missi
 
 // openSources returns the findings about stored sources that anybody can feed.
 func (s *server) openSources(ctx context.Context) (missing []connect.Missing, _ error) {
-	if s.cfg.Safeguards == nil || s.cfg.Catalog == nil {
-		return nil, nil
-	}
 	sources, err := s.sourcesInReach(ctx)
 	if err != nil {
 		return nil, err
@@ -156,7 +150,7 @@ func (s *server) subscriptionWarnings(ctx context.Context, before, after *inbox.
 	if keepsOrder || isSQS(after.URL) {
 		sources, _ = s.sourcesInReach(ctx) // the handler is stored already, so its response must not fail
 	}
-	if keepsOrder && s.cfg.Catalog != nil {
+	if keepsOrder {
 		warnings = connect.StrictOrderWarnings(ctx, s.cfg.Catalog, sources, before, after)
 	}
 	return slices.Concat(warnings, s.sqsHandlerWarnings(after, sources), s.spellingWarnings(ctx, before, after))

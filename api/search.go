@@ -5,21 +5,12 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/core/browse"
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // maxSearches limits concurrent searches per instance, because each search reads payloads and can use a whole CPU
 // core. Further searches wait, usually for about a second.
 const maxSearches = 2
-
-func (s *server) payloads() (optional.PayloadStore, error) {
-	store, ok := s.cfg.Store.(optional.PayloadStore)
-	if !ok {
-		return nil, conflict("This instance can't export messages or search deliveries.")
-	}
-	return store, nil
-}
 
 // beginSearch waits until this instance may run another search.
 func (s *server) beginSearch(ctx context.Context) (end func(), err error) {
@@ -54,12 +45,8 @@ func (s *server) selectedDeliveries(
 		page, err = s.cfg.Store.ListDeliveries(ctx, sel.Filter, after, limit)
 		return page, nil, err
 	}
-	store, err := s.payloads()
-	if err != nil {
-		return page, nil, err
-	}
 	searched, err = s.search(ctx, sel, func(find browse.Find) (progress inbox.Searched, err error) {
-		page, progress, err = store.SearchDeliveries(ctx, sel.Filter, find, after, limit)
+		page, progress, err = s.cfg.Store.SearchDeliveries(ctx, sel.Filter, find, after, limit)
 		return progress, err
 	})
 	return page, searched, err
@@ -74,9 +61,9 @@ func (s *server) search(
 		return nil, err
 	}
 	defer end()
-	reader := browse.Reader{Source: s.cfg.Store.SourceByID, Sheets: sheets{s}, Expressions: s.cfg.Expressions}
-	if store, ok := s.cfg.Store.(optional.SecretResolver); ok && s.cfg.Catalog != nil {
-		reader.Resolve = store.ResolveSource
+	reader := browse.Reader{
+		Source: s.cfg.Store.SourceByID, Resolve: s.cfg.Store.ResolveSource, Sheets: s.cfg.Catalog,
+		Expressions: s.cfg.Expressions,
 	}
 	matcher := reader.NewMatcher(sel.Text, sel.Expression, isAdmin(ctx)).WithAnswers(time.Time{})
 	matcher.KeepExcerpts(sel.excerpts)
@@ -87,15 +74,4 @@ func (s *server) search(
 		Messages: progress.Messages, Until: someTime(progress.Until), Failed: failed, Failure: some(failure),
 		Unsearched: some(unsearched), UnsearchedDetail: some(detail),
 	}, err
-}
-
-// sheets implements browse.Sheets.
-type sheets struct{ s *server }
-
-func (c sheets) SignatureHeader(source *inbox.Source) string {
-	return c.s.cfg.Checker.SignatureHeader(source)
-}
-
-func (c sheets) ReadEvent(source *inbox.Source, contentType string, body []byte) (any, error) {
-	return c.s.cfg.Catalog.ReadEvent(source, contentType, body)
 }

@@ -7,30 +7,15 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// SecretNamer is an optional extension of Checker. A source of some providers has additional secrets, which don't
-// verify requests, such as Meta's verify_token. Each is replaced on its own.
-type SecretNamer interface {
-	// AdditionalSecretName returns the name of an additional secret of the source. It returns "" for a secret that
-	// verifies requests, and for one that can't be read.
-	AdditionalSecretName(*inbox.Source, inbox.Secret) string
-}
-
-func (s *server) additionalName(source *inbox.Source, secret inbox.Secret) string {
-	if namer, ok := s.cfg.Checker.(SecretNamer); ok {
-		return namer.AdditionalSecretName(source, secret)
-	}
-	return ""
-}
-
 // verifies reports whether a secret of the source is one that verifies its requests.
 func (s *server) verifies(source *inbox.Source, secret inbox.Secret) bool {
-	return s.additionalName(source, secret) == ""
+	return s.cfg.Checker.AdditionalSecretName(source, secret) == ""
 }
 
 // splitSecrets divides a source's secrets into those with an additional secret's name, or with none, and the others.
 func (s *server) splitSecrets(source *inbox.Source, name string) (named, others []inbox.SecretInfo) {
 	for _, info := range source.SecretInfo {
-		if s.additionalName(source, info.Secret) == name {
+		if s.cfg.Checker.AdditionalSecretName(source, info.Secret) == name {
 			named = append(named, info)
 		} else {
 			others = append(others, info)

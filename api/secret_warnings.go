@@ -10,21 +10,6 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// SecretAdvisor is an optional extension of Checker. It finds secrets that are valid but look wrong, such as
-// placeholders.
-type SecretAdvisor interface {
-	// SecretWarnings returns a warning, with the field name, for each such secret or password of a source. Warnings
-	// never contain the secret.
-	SecretWarnings(*inbox.Source) []*inbox.InvalidError
-}
-
-func (s *server) secretWarnings(source *inbox.Source) []*inbox.InvalidError {
-	if advisor, ok := s.cfg.Checker.(SecretAdvisor); ok {
-		return advisor.SecretWarnings(source)
-	}
-	return nil
-}
-
 // joinWarnings joins warnings into one text. It returns nil if there are none.
 func joinWarnings(warnings []*inbox.InvalidError) *string {
 	texts := make([]string, len(warnings))
@@ -37,9 +22,9 @@ func joinWarnings(warnings []*inbox.InvalidError) *string {
 // showSourceSecrets lists a source's secrets, each with its name and warning.
 func (s *server) showSourceSecrets(source *inbox.Source) []Secret {
 	list := showSecrets(source.SecretInfo)
-	warnings := s.secretWarnings(source)
+	warnings := s.cfg.Checker.SecretWarnings(source)
 	for i := range list {
-		list[i].Name = some(s.additionalName(source, source.SecretInfo[i].Secret))
+		list[i].Name = some(s.cfg.Checker.AdditionalSecretName(source, source.SecretInfo[i].Secret))
 		at := slices.IndexFunc(warnings, func(w *inbox.InvalidError) bool { return w.Field == secretField(i) })
 		if at >= 0 {
 			list[i].Warning = &warnings[at].Detail
@@ -87,7 +72,7 @@ func (s *server) checkStrictSecrets(ctx context.Context, source *inbox.Source, s
 	if access != nil && access.Password != nil {
 		entered.AccessKeys = []inbox.AccessKey{{Username: or(access.Username, ""), Secret: inbox.Secret(*access.Password)}}
 	}
-	warnings := s.secretWarnings(&entered)
+	warnings := s.cfg.Checker.SecretWarnings(&entered)
 	if len(warnings) == 0 {
 		return nil
 	}

@@ -72,7 +72,7 @@ func (s *server) RotateSourceSecret(
 		func(source *inbox.Source, now time.Time) error {
 			before = *source
 			before.Secrets = slices.Clone(source.Secrets)
-			replaced, others := s.splitSecrets(source, s.additionalName(source, next))
+			replaced, others := s.splitSecrets(source, s.cfg.Checker.AdditionalSecretName(source, next))
 			warnings = rotationWarnings(ctx, source.Name, replaced, next, overlap)
 			secrets, info := inbox.RotateSecrets(secretsOf(replaced), replaced, next, now, overlap)
 			source.Secrets = append(secrets, secretsOf(others)...)

@@ -24,19 +24,21 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// Config holds the dependencies and settings of the API.
+// Config configures the API. A function, interface or pointer is required unless its comment says what nil means. An
+// apply runs the operations with a copy in which Changed and the two functions for health are nil, and a dry run of one
+// change also without Ping.
 type Config struct {
 	Store   Store
 	Checker Checker
 	// Transact runs the work of an apply in one transaction, and commits it unless work fails. No other transaction
-	// changes a source or handler that work has read by name. If it is nil, applies are refused.
+	// changes a source or handler that work has read by name.
 	Transact func(ctx context.Context, work func(ApplyStore) error) error
-	// DryRun is like Transact, but stores and locks nothing. If it is nil, a dry run uses Transact and rolls back.
+	// DryRun is like Transact, but stores and locks nothing.
 	DryRun func(ctx context.Context, work func(ApplyStore) error) error
 	// Changed is called after each change to a source or handler, so that this instance applies the change
 	// immediately.
 	Changed func(context.Context)
-	// Ready, if set, is called after deliveries have become PENDING.
+	// Ready is called after deliveries have become PENDING.
 	Ready func()
 	// Ping sends a test delivery to a handler. The gateway passes the Ping method of forward.Forwarder.
 	Ping func(context.Context, *inbox.Handler) inbox.Result
@@ -46,11 +48,9 @@ type Config struct {
 	Recheck Recheck
 	// Catalog contains the providers that sources can use.
 	Catalog *providers.Catalog
-	// Test generates a test event for a source and ingests it. An empty messageType selects the sheet's sample type.
-	Test func(ctx context.Context, source, messageType string) (inbox.Tested, error)
-	// Send is like Test, but also supports a custom body and a forged signature. If it is set, Test isn't used.
+	// Send generates a test event for a source and ingests it.
 	Send func(ctx context.Context, source string, event inbox.TestEvent) (inbox.Tested, error)
-	// CanTest reports whether Send can create a sample event that a source verifies. It may be nil.
+	// CanTest reports whether Send can create a sample event that a source verifies.
 	CanTest func(source string) bool
 	// Examine returns the findings within a reach, most severe first. A nil reach means everything.
 	Examine func(context.Context, *inbox.Reach) []inbox.Finding
@@ -59,9 +59,9 @@ type Config struct {
 	Version string // sent in the response header Inboxd-Version
 	// SourceHealth and HandlerHealth return one assessment per source or handler, in the given order. If they are nil,
 	// health is reported as unknown.
-	SourceHealth  func(context.Context, []*inbox.Source) ([]inbox.Assessment, error)
+	SourceHealth  func(context.Context, []*inbox.Source, *inbox.Reach) ([]inbox.Assessment, error)
 	HandlerHealth func(context.Context, []*inbox.Handler, *inbox.Reach) ([]inbox.Assessment, error)
-	// Incidents lists incidents, newest first. If it is nil, there are none.
+	// Incidents lists incidents, newest first.
 	Incidents func(context.Context, health.IncidentFilter) ([]health.Incident, error)
 	// ReadOnly makes the API refuse all changes.
 	ReadOnly bool
@@ -75,14 +75,13 @@ type Config struct {
 	PublicURL string
 	// ListenerURL is the address of the public listener on this machine. It is "" if the instance has none.
 	ListenerURL string
-	// Effective returns the settings that apply to a source on this instance, or nil if the source can't be used. If it
-	// is nil, responses omit them.
+	// Effective returns the settings that apply to a source on this instance, or nil if the source can't be used.
 	Effective func(*inbox.Source) *EffectiveSourceSettings
 	// Expressions validates and evaluates the expressions of handlers and searches.
 	Expressions Expressions
 	// Guesses limits requests with unknown tokens. If it is nil, the API uses DefaultGuessLimit.
 	Guesses *GuessLimit
-	// Installation returns the name in the installation's webhook-ids. Nil means that there is no name.
+	// Installation returns the name in the installation's webhook-ids. It returns "" if there is none.
 	Installation func() string
 	// Instance is the name of this instance, as it appears in claims and in the leader's lease.
 	Instance string
@@ -90,19 +89,19 @@ type Config struct {
 	Draining <-chan struct{}
 	// Pull serves the workers of pull handlers. If it is nil, their requests are refused.
 	Pull *PullConfig
-	// Listeners serves listeners. If it is nil, their requests are refused.
+	// Listeners serves listeners.
 	Listeners *ListenerConfig
-	// Gaps serves the gap check. If it is nil, its requests are refused, and so are API keys.
+	// Gaps serves the gap check.
 	Gaps *GapConfig
-	// Lookup reports and starts the indexing of lookup keys. If it is nil, those requests are refused.
+	// Lookup reports and starts the indexing of lookup keys.
 	Lookup *lookup.DB
-	// Transforms supports handlers with a transform. If it is nil, transforms are refused.
+	// Transforms supports handlers with a transform.
 	Transforms *TransformConfig
-	// AsProvider supports handlers and listeners with as_provider. If it is nil, that setting is refused.
+	// AsProvider supports handlers and listeners with as_provider.
 	AsProvider *asprovider.Builder
-	// Tenants lists and releases the tenants that wait for a handler. If it is nil, those requests are refused.
+	// Tenants lists and releases the tenants that wait for a handler.
 	Tenants *tenants.DB
-	// Safeguards serves the findings of inboxd doctor --production. If it is nil, those requests are refused.
+	// Safeguards serves the findings of inboxd doctor --production.
 	Safeguards *connect.Safeguards
 }
 
@@ -120,6 +119,12 @@ type Checker interface {
 	Certificate(*inbox.Handler) *x509.Certificate
 	// CheckHost refuses a host that the egress rules never allow, regardless of the address that it resolves to.
 	CheckHost(host string) error
+	// SecretWarnings returns a warning, with the field name, for each secret or password of a source that is valid but
+	// looks wrong, such as a placeholder.
+	SecretWarnings(*inbox.Source) []*inbox.InvalidError
+	// AdditionalSecretName returns the name of a source's secret that doesn't verify requests, such as Meta's
+	// verify_token. It returns "" for a secret that verifies requests, and for one that can't be read.
+	AdditionalSecretName(*inbox.Source, inbox.Secret) string
 }
 
 // prefix is the API's base path, as listed under servers in openapi.yaml.
@@ -235,10 +240,4 @@ func (s *server) reload(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reloadTimeout)
 	defer cancel()
 	s.cfg.Changed(ctx)
-}
-
-func (s *server) wake() {
-	if s.cfg.Ready != nil {
-		s.cfg.Ready()
-	}
 }

@@ -30,7 +30,7 @@ func checkSourceKind(ctx context.Context, source *inbox.Source) error {
 func (s *server) checkSecretUse(ctx context.Context, before, after *inbox.Source, given bool) error {
 	moved := before == nil || before.Provider != after.Provider ||
 		(before.Variant != after.Variant && s.variantOf(before).Name != s.variantOf(after).Name)
-	if (!moved && bytes.Equal(before.Settings, after.Settings)) || s.cfg.Catalog == nil {
+	if !moved && bytes.Equal(before.Settings, after.Settings) {
 		return nil
 	}
 	if err := s.checkSecretPlaces(before, after); err != nil {

@@ -11,7 +11,7 @@ var noRetries = regexp.MustCompile(`^((few or |usually )?none\b|once, if the con
 
 // lossWarnings names the settings with which a source refuses authentic requests.
 func (s *server) lossWarnings(source *inbox.Source) (warnings []string) {
-	if !source.TakesRequests() || s.cfg.Catalog == nil || (source.Enabled && source.RateLimit == 0) {
+	if !source.TakesRequests() || (source.Enabled && source.RateLimit == 0) {
 		return nil
 	}
 	retries := ""

@@ -171,11 +171,9 @@ func (s *server) GetSource(ctx context.Context, request GetSourceRequestObject) 
 	shown := s.sourcesWithHealth(ctx, source)[0]
 	shown.Refusing = refusals[source.ID]
 	shown.QueueState = showQueue(queues, source.ID)
-	if s.cfg.Effective != nil {
-		shown.Effective = s.cfg.Effective(source)
-	}
+	shown.Effective = s.cfg.Effective(source)
 	takesRequests := source.OtherWay() == ""
-	shown.Testable = new(takesRequests && s.cfg.CanTest != nil && s.cfg.CanTest(source.Name))
+	shown.Testable = new(takesRequests && s.cfg.CanTest(source.Name))
 	return GetSource200JSONResponse(shown), nil
 }
 
@@ -370,7 +368,7 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 	if err := s.cfg.Store.AuditTest(ctx, why, source); err != nil {
 		return nil, err
 	}
-	tested, err := s.sendTestEvent(ctx, source.Name, event)
+	tested, err := s.cfg.Send(ctx, source.Name, event)
 	if err != nil {
 		return nil, err
 	}
@@ -387,17 +385,6 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 		shown.Result = TestDuplicate
 	}
 	return shown, nil
-}
-
-// sendTestEvent uses Config.Send, or else Config.Test.
-func (s *server) sendTestEvent(ctx context.Context, source string, event inbox.TestEvent) (inbox.Tested, error) {
-	if s.cfg.Send != nil {
-		return s.cfg.Send(ctx, source, event)
-	}
-	if event.Body != nil || event.Forge {
-		return inbox.Tested{}, conflict("This instance can send only sample events with a valid signature.")
-	}
-	return s.cfg.Test(ctx, source, event.MessageType)
 }
 
 // checkNewSecrets validates the secrets in a request. It refuses the prefix "sealed:", because such a value would be
@@ -466,7 +453,7 @@ func (s *server) checkSource(ctx context.Context, source *inbox.Source) error {
 	if source.Kind() != inbox.SourceQueue && !source.Credentials.Empty() {
 		return invalid("credentials", "are used only to connect to a queue, and this source has no queue")
 	}
-	if err := checkEnteredParts(s.cfg.Checker, source); err != nil || s.cfg.Catalog == nil {
+	if err := checkEnteredParts(s.cfg.Checker, source); err != nil {
 		return orInvalid(err)
 	}
 	if err := s.checkKeepPath(source); err != nil {
@@ -519,15 +506,13 @@ func requestOnlyField(s *inbox.Source) string {
 
 func (s *server) showSource(source *inbox.Source) Source {
 	shown := showSource(source)
-	shown.SecretWarning = joinWarnings(s.secretWarnings(source))
+	shown.SecretWarning = joinWarnings(s.cfg.Checker.SecretWarnings(source))
 	shown.Credentials = s.showCredentials(&inbox.Handler{Credentials: source.Credentials})
 	shown.SignatureLifetime = s.signatureLifetime(source)
-	if s.cfg.Catalog != nil {
-		shown.Warnings = append(s.cfg.Catalog.Warnings(source), s.lossWarnings(source)...)
-		scheme, _ := s.cfg.Catalog.ResignScheme(source)
-		shown.SecretParameter = some(scheme.Parameter)
-		shown.SheetLookupKeys = s.cfg.Catalog.SheetLookupKeys(source)
-	}
+	shown.Warnings = append(s.cfg.Catalog.Warnings(source), s.lossWarnings(source)...)
+	scheme, _ := s.cfg.Catalog.ResignScheme(source)
+	shown.SecretParameter = some(scheme.Parameter)
+	shown.SheetLookupKeys = s.cfg.Catalog.SheetLookupKeys(source)
 	if source.TakesRequests() {
 		path := inbox.SourcePath(source.Name)
 		if shown.Access.PathToken {

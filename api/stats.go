@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -15,6 +14,10 @@ import (
 type StatsStore interface {
 	Stats(ctx context.Context, within *inbox.Reach, window time.Duration) (*inbox.Stats, error)
 	History(ctx context.Context, filter inbox.HistoryFilter) ([]inbox.HistoryStep, error)
+	// RecountHistory counts the steps again from the stored rows. exact names the figures that it has replaced.
+	RecountHistory(
+		ctx context.Context, f inbox.HistoryFilter, steps []inbox.HistoryStep,
+	) (recounted []inbox.HistoryStep, exact []string, err error)
 	System(ctx context.Context) (*inbox.System, error)
 }
 
@@ -139,9 +142,9 @@ func (s *server) GetHistory(ctx context.Context, request GetHistoryRequestObject
 		return nil, err
 	}
 	answer := GetHistory200JSONResponse{From: from.UTC(), To: to.UTC(), Step: formatDuration(step)}
-	if store, ok := s.cfg.Store.(optional.HistoryRecounter); ok && or(p.Exact, false) {
+	if or(p.Exact, false) {
 		var exact []string
-		if steps, exact, err = store.RecountHistory(ctx, filter, steps); err != nil {
+		if steps, exact, err = s.cfg.Store.RecountHistory(ctx, filter, steps); err != nil {
 			return nil, err
 		}
 		answer.Exact = exact

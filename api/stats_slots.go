@@ -13,11 +13,7 @@ import (
 
 // risingSlots returns, by handler id, what the running instances have reported about their slots.
 func (s *server) risingSlots(ctx context.Context, now time.Time) (map[int64][]tally.Rise, error) {
-	pool := s.pool()
-	if pool == nil {
-		return nil, nil
-	}
-	running, err := health.NewDB(pool).Running(ctx, now)
+	running, err := health.NewDB(s.cfg.Store.Pool()).Running(ctx, now)
 	if err != nil {
 		return nil, fmt.Errorf("read the instances' slots: %w", pg.MapError(err))
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -23,6 +25,10 @@ type Store interface {
 	TokenStore
 	SessionStore
 	ReachStore
+	ErasureStore
+	RetryStore
+	// Pool returns the store's connections, or its transaction within an apply, for the SQL of features.
+	Pool() pg.Pool
 }
 
 // SourceStore stores sources. Unless stated otherwise, a name refers to a source that isn't deleted.
@@ -55,6 +61,8 @@ type SourceStore interface {
 	// SourceNamed returns the id of the source with this name. If no current source has the name, it returns the id of
 	// a deleted source.
 	SourceNamed(ctx context.Context, name string) (int64, error)
+	// ResolveSource replaces the references among a source's secrets by their values.
+	ResolveSource(*inbox.Source) *inbox.Source
 }
 
 // HandlerStore stores handlers. Its methods work like those of SourceStore.
@@ -88,8 +96,7 @@ type MessageStore interface {
 	// SearchMessages is like ListMessages, but returns only messages for which find returns true. It also reports how
 	// far it has scanned.
 	SearchMessages(
-		ctx context.Context, f inbox.Filter, find func(context.Context, *inbox.Message) (bool, error),
-		after inbox.DeliveryID, limit int,
+		ctx context.Context, f inbox.Filter, find browse.Find, after inbox.DeliveryID, limit int,
 	) (inbox.Page[*inbox.MessageState], inbox.Searched, error)
 	Message(ctx context.Context, id int64) (*inbox.MessageState, error)
 	// MessageHead is Message without the body.
@@ -97,11 +104,21 @@ type MessageStore interface {
 	ListDeliveries(
 		ctx context.Context, f inbox.Filter, after inbox.DeliveryID, limit int,
 	) (inbox.Page[inbox.DeliveryState], error)
+	// SearchDeliveries is to ListDeliveries what SearchMessages is to ListMessages.
+	SearchDeliveries(
+		ctx context.Context, f inbox.Filter, find browse.Find, after inbox.DeliveryID, limit int,
+	) (inbox.Page[inbox.DeliveryState], inbox.Searched, error)
+	// AddPayloads reads the headers and bodies of messages. A message that was deleted in the meantime gets none.
+	AddPayloads(ctx context.Context, messages []*inbox.MessageState) error
 	Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.DeliveryDetail, error)
 	// ParkedCauses groups a handler's parked deliveries by cause. Handler 0 selects all handlers.
 	ParkedCauses(ctx context.Context, within *inbox.Reach, handler int64) ([]inbox.ParkedCause, error)
 	Retry(ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64) (inbox.DeliveryState, error)
 	Finish(
+		ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status,
+	) (inbox.DeliveryState, error)
+	// FinishFailed is like Finish, but also ends a FAILED delivery.
+	FinishFailed(
 		ctx context.Context, by inbox.Actor, id inbox.DeliveryID, claimSeq int64, result inbox.Status,
 	) (inbox.DeliveryState, error)
 	Replay(ctx context.Context, by inbox.Actor, message int64, handlers []int64) ([]inbox.DeliveryState, error)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
 )
@@ -15,6 +14,8 @@ type Expressions interface {
 	inbox.Expressions
 	// Check validates an expression. Its InvalidError contains the position of the mistake.
 	Check(text string) error
+	// Warnings finds the comparisons in an expression that are probably mistakes, judging by one message.
+	Warnings(ctx context.Context, m *inbox.Message, source *inbox.Source, text string) []string
 }
 
 func (s *server) checkExpression(text string) error {
@@ -88,9 +89,9 @@ func (s *server) TrySubscription(
 		var answer inbox.Answer
 		if h.Selects(m) {
 			answer = inbox.Ask(s.cfg.Expressions, registered[m.SourceID], &m.Message, []*inbox.Handler{h})[h.ID]
-			if advisor, ok := s.cfg.Expressions.(optional.ExpressionAdvisor); ok && h.Expression != "" {
+			if h.Expression != "" {
 				tried.Warnings = append(tried.Warnings,
-					advisor.Warnings(ctx, &m.Message, registered[m.SourceID], h.Expression)...)
+					s.cfg.Expressions.Warnings(ctx, &m.Message, registered[m.SourceID], h.Expression)...)
 			}
 		}
 		item := TriedMessage{

@@ -106,12 +106,9 @@ func (s *server) changeTask(
 
 // enableOutbox lets a source read an outbox although it has seen another installation there.
 func (s *server) enableOutbox(ctx context.Context, name string) error {
-	if s.pool() == nil {
-		return nil
-	}
 	source, err := s.cfg.Store.Source(ctx, name)
 	if err != nil || source.Kind() != inbox.SourceOutbox {
 		return err
 	}
-	return outboxreader.Enable(ctx, s.pool(), source.ID)
+	return outboxreader.Enable(ctx, s.cfg.Store.Pool(), source.ID)
 }

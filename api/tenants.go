@@ -55,14 +55,11 @@ func (s *server) ReleaseTenant(
 	if err != nil {
 		return nil, err
 	}
-	s.wake()
+	s.cfg.Ready()
 	return ReleaseTenant204Response{}, nil
 }
 
 func (s *server) handlerWithTenants(ctx context.Context, name string) (*inbox.Handler, error) {
-	if s.cfg.Tenants == nil {
-		return nil, conflict("This instance can't list or release tenants.")
-	}
 	h, err := s.cfg.Store.Handler(ctx, name)
 	return h, orNotFound(err, "handler", name)
 }

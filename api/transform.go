@@ -23,11 +23,8 @@ type TransformConfig struct {
 }
 
 func (s *server) checkTransform(text string) error {
-	switch {
-	case text == "":
+	if text == "" {
 		return nil
-	case s.cfg.Transforms == nil:
-		return invalid("transform", "is not supported by this program")
 	}
 	return orInvalid(s.cfg.Transforms.Check(text))
 }
@@ -55,9 +52,6 @@ func (s *server) tryTransform(
 // inForm returns a message in the handler's body_form. Only an admin gets the other fields of its batch, which may
 // have a credential.
 func (s *server) inForm(ctx context.Context, h *inbox.Handler, m *inbox.Message) *inbox.Message {
-	if s.cfg.Transforms == nil {
-		return m
-	}
 	shown := *m
 	if !isAdmin(ctx) {
 		shown.Headers = m.Headers.WithoutEnvelope()
@@ -69,9 +63,6 @@ func (s *server) inForm(ctx context.Context, h *inbox.Handler, m *inbox.Message)
 func (s *server) outgoing(ctx context.Context, h *inbox.Handler, m *inbox.Message) (*inbox.Message, error) {
 	if !h.BuildsBody() {
 		return s.inForm(ctx, h, m), nil
-	}
-	if s.cfg.Transforms == nil {
-		return nil, &apiError{kind: ProblemConflict, detail: "This program can't build the handler's body."}
 	}
 	source, err := s.cfg.Store.SourceByID(ctx, m.SourceID)
 	if errors.Is(err, inbox.ErrNotFound) {
@@ -92,11 +83,7 @@ func (s *server) GetSentBody(ctx context.Context, request GetSentBodyRequestObje
 	if err != nil {
 		return nil, orNotFound(err, "delivery", request.ID)
 	}
-	body := []byte(nil)
-	err = inbox.ErrNotFound
-	if s.cfg.Transforms != nil {
-		body, err = s.cfg.Transforms.SentBody(ctx, id, or(request.Params.ClaimSeq, 0))
-	}
+	body, err := s.cfg.Transforms.SentBody(ctx, id, or(request.Params.ClaimSeq, 0))
 	if errors.Is(err, inbox.ErrNotFound) {
 		return nil, &apiError{kind: ProblemNotFound, detail: "No body is stored for this delivery or attempt. " +
 			"inboxd stores only the bodies that a transform builds."}

@@ -9,9 +9,6 @@ import (
 
 // defaultVariant returns the variant to store for a new source, or "" if stored sources without one get the same.
 func (s *server) defaultVariant(provider string) string {
-	if s.cfg.Catalog == nil {
-		return ""
-	}
 	return s.cfg.Catalog.DefaultVariant(provider)
 }
 
@@ -24,9 +21,6 @@ func (s *server) setDefaultVariant(source *inbox.Source) {
 
 // variantOf returns the variant that a stored source uses, or the zero value if the catalog doesn't have it.
 func (s *server) variantOf(source *inbox.Source) providers.Variant {
-	if s.cfg.Catalog == nil {
-		return providers.Variant{}
-	}
 	p, ok := s.cfg.Catalog.Provider(source.Provider)
 	if !ok {
 		return providers.Variant{}

@@ -23,11 +23,7 @@ type Store interface {
 type Snapshots interface {
 	Current() *inbox.Snapshot
 	Refresh(ctx context.Context) error
-}
-
-// ChangeHolder is an optional extension of Snapshots. Hold refreshes the snapshot and blocks changes to sources and
-// handlers until release is called.
-type ChangeHolder interface {
+	// Hold refreshes the snapshot, and blocks changes to sources and handlers until release is called.
 	Hold(ctx context.Context) (release func(), err error)
 }
 
@@ -333,8 +329,8 @@ func (c *committer) insert(ctx context.Context, batch []*submission) ([]inbox.St
 			return stored, err
 		}
 
-		if holder, ok := c.cfg.Snapshots.(ChangeHolder); ok && try == reroutesBeforeLock {
-			release, err := holder.Hold(ctx)
+		if try == reroutesBeforeLock {
+			release, err := c.cfg.Snapshots.Hold(ctx)
 			if err != nil {
 				return nil, err
 			}

@@ -79,6 +79,10 @@ func (f *fakeSnapshots) Current() *inbox.Snapshot {
 	return f.current
 }
 
+func (f *fakeSnapshots) Hold(ctx context.Context) (release func(), err error) {
+	return func() {}, f.Refresh(ctx)
+}
+
 func (f *fakeSnapshots) Refresh(context.Context) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -97,6 +97,10 @@ func (c *connection) Refresh(ctx context.Context) error {
 	return c.exec(ctx, "refresh", func() { c.snapshot.Store(c.db.snapshot.Load()) })
 }
 
+func (c *connection) Hold(ctx context.Context) (release func(), err error) {
+	return func() {}, c.Refresh(ctx)
+}
+
 func (c *connection) Probe(ctx context.Context, used bool) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // as spool.DB does
 	defer cancel()

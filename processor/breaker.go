@@ -22,6 +22,14 @@ type BreakerStore interface {
 	// AllowTrials returns the handlers at which this instance may make a trial attempt now. No other instance gets a
 	// trial at such a handler until its pause is over. pauses is keyed by handler id.
 	AllowTrials(ctx context.Context, pauses map[int64]time.Duration) (handlers []int64, err error)
+	// TrialRequests returns the time of each trial request for the instance's open breakers, by handler id. It first
+	// deletes the requests in failed, whose trials have failed. An operator's retry at an open breaker makes such a
+	// request, so that the retry doesn't wait for the end of the pause.
+	TrialRequests(ctx context.Context, owner string, failed map[int64]time.Time) (map[int64]time.Time, error)
+	// ClaimPending is like Store.Claim, for an attempt that goes past an open breaker.
+	ClaimPending(
+		ctx context.Context, owner string, token inbox.Token, want inbox.Want, onlyProbe bool,
+	) ([]inbox.Claim, time.Time, error)
 }
 
 // HasteStore moves the retries of a handler's failed deliveries forward to now.

@@ -107,6 +107,14 @@ func (q *queue) Record(_ context.Context, _ string, results []inbox.Result) ([]i
 	return make([]inbox.Recorded, len(results)), nil
 }
 
+func (q *queue) TrialRequests(context.Context, string, map[int64]time.Time) (map[int64]time.Time, error) {
+	return nil, nil
+}
+
+func (q *queue) ClaimPending(context.Context, string, inbox.Token, inbox.Want, bool) ([]inbox.Claim, time.Time, error) {
+	return nil, time.Now(), nil
+}
+
 // ReportBreakers is for one handler.
 func (q *queue) ReportBreakers(_ context.Context, owner string, open []inbox.OpenBreaker) (closed []int64, _ error) {
 	q.mu.Lock()

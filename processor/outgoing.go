@@ -27,12 +27,6 @@ type SentStore interface {
 	StoreSent(ctx context.Context, bodies []inbox.SentBody) ([]inbox.DeliveryID, error)
 }
 
-// Refresher is an optional interface of Snapshots.
-type Refresher interface {
-	// Refresh loads the changes that other instances have committed.
-	Refresh(ctx context.Context) error
-}
-
 // outgoing builds and stores the body for one attempt. If the message must not be sent, it returns nil and the result
 // of the attempt.
 func (p *Processor) outgoing(
@@ -95,11 +89,11 @@ var errNoBuilder = errors.New("this program can't build the body that the handle
 // handlerChanged reports whether the handler has changed since the claim. An operator who corrects a transform often
 // retries in the same second, before this instance has polled for changes. So a retry loads the changes first.
 func (p *Processor) handlerChanged(workCtx context.Context, b *batch, c inbox.Claim) bool {
-	if snapshots, ok := p.cfg.Snapshots.(Refresher); ok && c.NextRetryTime.After(c.ReceivedAt) {
+	if c.NextRetryTime.After(c.ReceivedAt) {
 		b.refresh.Do(func() {
 			ctx, cancel := context.WithTimeout(workCtx, ClaimTimeout)
 			defer cancel()
-			_ = snapshots.Refresh(ctx) // if the database is unreachable, storing the body reports that
+			_ = p.cfg.Refresh(ctx) // if the database is unreachable, storing the body reports that
 		})
 	}
 

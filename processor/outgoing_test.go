@@ -12,6 +12,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -81,6 +83,19 @@ func (w *bodyWorld) Forward(
 
 func (w *bodyWorld) Sign(*inbox.Handler, []inbox.Pulled) error { return nil }
 
+// smallMessages is a PullStore whose messages have no size.
+type smallMessages struct{ PullStore }
+
+func (smallMessages) NotePolls(context.Context, []int64) error { return nil }
+
+func (smallMessages) MessageHeads(_ context.Context, messages pg.IDSpan) (map[int64]browse.Head, error) {
+	heads := make(map[int64]browse.Head)
+	for _, id := range messages.IDs {
+		heads[id] = browse.Head{}
+	}
+	return heads, nil
+}
+
 // received waits until nothing happens, and returns the bodies that handlers got.
 func (w *bodyWorld) received() []string {
 	synctest.Wait()
@@ -93,7 +108,8 @@ func (w *bodyWorld) received() []string {
 func (w *bodyWorld) run(t *testing.T, handlers ...*inbox.Handler) *Processor {
 	w.current.Store(&inbox.Snapshot{Handlers: handlers})
 	p := New(Config{
-		Store: w, Snapshots: w, Carrier: w, Builder: w, Sent: w, Signer: w, Owner: "test",
+		Store: w, Snapshots: w, Carrier: w, Builder: w, Sent: w, Signer: w, Refresh: w.Refresh,
+		Pulls: smallMessages{}, Owner: "test",
 		Metrics: NewMetrics(prometheus.NewRegistry(), "inboxd", "handler"),
 	})
 	ctx, cancel := context.WithCancel(context.Background())

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
@@ -57,16 +56,11 @@ func (b *breaker) finishedPast(r *inbox.Result, failed bool) (closed bool) {
 
 // claimPast claims and starts a delivery past a handler's open breaker.
 func (p *Processor) claimPast(ctx, workCtx context.Context, snapshot *inbox.Snapshot, w pastWant) {
-	store, ok := p.cfg.Store.(optional.PendingClaimer)
-	if !ok {
-		return
-	}
-
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ClaimTimeout) // see runClaim
 	defer cancel()
 	started := time.Now()
 	state := p.state(w.HandlerID)
-	claims, now, err := store.ClaimPending(ctx, p.cfg.Owner, newToken(), w.Want, w.onlyProbe)
+	claims, now, err := p.cfg.Breakers.ClaimPending(ctx, p.cfg.Owner, newToken(), w.Want, w.onlyProbe)
 	if err != nil {
 		p.cfg.Logger.Warn().Err(err).Msg("can't claim deliveries; retrying")
 	}

@@ -15,10 +15,10 @@ import (
 	"github.com/rs/zerolog"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
 // Store is the database access that the processor needs.
@@ -65,6 +65,10 @@ type Config struct {
 	// Serves reports whether this instance can currently claim deliveries for a handler. Nil means every handler.
 	// It is not asked about pull handlers, whose deliveries are claimed while a poll waits for them.
 	Serves func(*inbox.Handler) bool
+	// Refresh loads the changes that other instances have committed. It is required if any handler has a transform.
+	Refresh func(ctx context.Context) error
+	// WatchSlots, if set, is called once. report may be called at any time afterwards.
+	WatchSlots func(report tally.SlotReport)
 
 	Late      LateStore     // required if any handler detects late arrivals
 	Repairs   RepairChecker // required if any delivery is a repair
@@ -74,7 +78,7 @@ type Config struct {
 	Paces     PaceStore     // required if any handler has a rate limit
 	Results   ResultStore   // if nil, results are counted only in the metrics
 	Due       DueStore      // if nil, an idle instance polls by running claims for every handler
-	Pulls     PullStore     // required by Pull, Report and Extend
+	Pulls     PullStore     // required if any handler is a pull handler
 	Signer    Signer        // required by Pull
 	Builder   Builder       // required if any handler has a transform
 	Sent      SentStore     // required if any handler has a transform
@@ -142,8 +146,8 @@ func New(cfg Config) *Processor {
 	p.polls.wake = p.Wake
 
 	cfg.Metrics.slots.of.Store(p)
-	if watcher, ok := cfg.Store.(optional.SlotWatcher); ok {
-		watcher.WatchSlots(p.reportSlots)
+	if cfg.WatchSlots != nil {
+		cfg.WatchSlots(p.reportSlots)
 	}
 	return p
 }

@@ -6,6 +6,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/budget"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
@@ -27,6 +29,8 @@ type PullStore interface {
 	ExtendLeases(ctx context.Context, refs []inbox.ClaimRef, lease time.Duration) ([]inbox.DeliveryID, error)
 	// NotePolls stores that workers of the handlers are active now.
 	NotePolls(ctx context.Context, handlers []int64) error
+	// MessageHeads returns the sizes, ordering keys and event times of messages, without loading their bodies.
+	MessageHeads(ctx context.Context, messages pg.IDSpan) (map[int64]browse.Head, error)
 }
 
 // Signer gives pulled deliveries their headers.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/internal/core/browse"
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
@@ -20,11 +19,6 @@ func spanOf(claims []inbox.Claim) (span pg.IDSpan) {
 // releaseSurplus releases the batch's claims of pull handlers that the waiting polls can't take, before their messages
 // are loaded. A claim doesn't know the size of its message.
 func (p *Processor) releaseSurplus(ctx context.Context, b *batch) error {
-	store, ok := p.cfg.Pulls.(optional.HeadStore)
-	if !ok {
-		return nil
-	}
-
 	var pulled []inbox.Claim
 	for _, c := range b.claims {
 		if b.snapshot.Handler(c.Handler).Pull {
@@ -35,7 +29,7 @@ func (p *Processor) releaseSurplus(ctx context.Context, b *batch) error {
 		return nil
 	}
 
-	heads, err := store.MessageHeads(ctx, spanOf(pulled))
+	heads, err := p.cfg.Pulls.MessageHeads(ctx, spanOf(pulled))
 	if err != nil {
 		return err
 	}
@@ -61,14 +55,9 @@ func (p *Processor) releaseSurplus(ctx context.Context, b *batch) error {
 	return nil
 }
 
-// eventsOf returns the claims' messages with at least their ordering keys and event times.
+// eventsOf returns the claims' messages with only their ordering keys and event times.
 func (p *Processor) eventsOf(ctx context.Context, claims []inbox.Claim) (map[int64]*inbox.Message, error) {
-	store, ok := p.cfg.Pulls.(optional.HeadStore)
-	if !ok {
-		return p.cfg.Store.Messages(ctx, claims)
-	}
-
-	heads, err := store.MessageHeads(ctx, spanOf(claims))
+	heads, err := p.cfg.Pulls.MessageHeads(ctx, spanOf(claims))
 	messages := make(map[int64]*inbox.Message, len(heads))
 	for id, head := range heads {
 		messages[id] = &inbox.Message{OrderingKey: head.OrderingKey, EventTime: head.EventTime}

@@ -7,6 +7,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/inboxd/inboxd/internal/core/browse"
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -42,12 +44,12 @@ func (w *reportWorld) Claims(
 	return map[inbox.DeliveryID]inbox.StoredClaim{c.DeliveryID: {Claim: c, Status: inbox.Processing}}, now, nil
 }
 
-func (w *reportWorld) Messages(_ context.Context, claims []inbox.Claim) (map[int64]*inbox.Message, error) {
-	messages := make(map[int64]*inbox.Message)
-	for _, c := range claims {
-		messages[c.Message] = &inbox.Message{OrderingKey: w.event.Key, EventTime: w.event.EventTime}
+func (w *reportWorld) MessageHeads(_ context.Context, messages pg.IDSpan) (map[int64]browse.Head, error) {
+	heads := make(map[int64]browse.Head)
+	for _, id := range messages.IDs {
+		heads[id] = browse.Head{OrderingKey: w.event.Key, EventTime: w.event.EventTime}
 	}
-	return messages, nil
+	return heads, nil
 }
 
 func (w *reportWorld) Record(_ context.Context, _ string, results []inbox.Result) ([]inbox.Recorded, error) {

@@ -109,7 +109,7 @@ func (p *Processor) presentSlots() map[*inbox.Handler]int {
 	return present
 }
 
-// reportSlots implements the argument of optional.SlotWatcher.
+// reportSlots implements the argument of Config.WatchSlots.
 func (p *Processor) reportSlots() (lowered map[int64]int, rising map[int64]tally.Rise) {
 	lowered = make(map[int64]int)
 	rising = make(map[int64]tally.Rise)

@@ -5,14 +5,6 @@ import (
 	"time"
 )
 
-// TrialRequestStore is an optional extension of BreakerStore. When an operator retries a delivery while the handler's
-// breaker is open, the store keeps a request for a trial, so that the retry doesn't wait for the end of the pause.
-type TrialRequestStore interface {
-	// TrialRequests returns the time of each trial request for the instance's open breakers, by handler id. It first
-	// deletes the requests in failed, whose trials have failed.
-	TrialRequests(ctx context.Context, owner string, failed map[int64]time.Time) (map[int64]time.Time, error)
-}
-
 // request allows one immediate trial for each request. While a trial is in flight the request stays pending, because
 // that trial started before the operator asked.
 func (b *breaker) request(at time.Time) {
@@ -44,14 +36,9 @@ func (p *Processor) failedRequests() map[int64]time.Time {
 
 // serveTrialRequests starts the trials that operators have requested, and reports failed trials to the store.
 func (p *Processor) serveTrialRequests(ctx context.Context) error {
-	store, ok := p.cfg.Breakers.(TrialRequestStore)
-	if !ok {
-		return nil
-	}
-
 	timeout, cancel := context.WithTimeout(ctx, ClaimTimeout)
 	defer cancel()
-	requests, err := store.TrialRequests(timeout, p.cfg.Owner, p.failedRequests())
+	requests, err := p.cfg.Breakers.TrialRequests(timeout, p.cfg.Owner, p.failedRequests())
 	if len(requests) == 0 {
 		return err
 	}

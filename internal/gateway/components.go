@@ -8,7 +8,6 @@ import (
 
 	"github.com/inboxd/inboxd/ingest"
 	"github.com/inboxd/inboxd/internal/core/delivery"
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/feature/erasure"
 	"github.com/inboxd/inboxd/internal/feature/health"
@@ -198,6 +197,7 @@ func (g *Gateway) openProcessor(context.Context) error {
 		Store: watchedDB{g.db, g.reporter}, Late: g.db, Breakers: g.db, Haste: g.db, Waits: g.db, Paces: g.db,
 		Results: g.db, Due: g.db, Snapshots: g.snapshots, Carrier: g.forwarder, Serves: serves, Owner: g.owner,
 		Logger: g.cfg.Log, Pulls: g.db, Signer: g.forwarder, Tracer: g.tracer, Builder: g.forwarder, Sent: g.db,
+		Refresh: g.snapshots.Refresh, WatchSlots: g.reporter.WatchSlots,
 		Repairs: orderbreak.NewChecker(g.db.Pool(), g.catalog, g.snapshots.Current),
 		Metrics: processor.NewMetrics(registry, "inboxd", "handler"), Drain: g.cfg.Settings.Drain,
 	})
@@ -214,8 +214,6 @@ func (g *Gateway) openProcessor(context.Context) error {
 type leaderPools struct {
 	watchedDB
 	leader.LeaseStore
-	optional.RefusalAdvisor
-	optional.UnsignedAdvisor
 	partitions *postgres.DB
 }
 
@@ -230,14 +228,13 @@ func (g *Gateway) openLeader(context.Context) error {
 	}
 	settings, log := &g.cfg.Settings, g.cfg.Log
 	watched := watchedDB{g.leaderDB, g.reporter}
-	sheets := advisor{g.checker(), g}
-	pools := leaderPools{watched, g.db, sheets, sheets, g.adminDB}
+	pools := leaderPools{watched, g.db, g.adminDB}
 	if settings.Connections <= 2*settings.Flushers { // messages may need all of these connections
 		pools.LeaseStore = g.leaderDB
 	}
 	lead := leader.New(leader.Config{
 		Store: pools, Snapshots: g.snapshots, Owner: g.owner, Registerer: g.registry, Logger: log,
-		RefusedRatio: settings.RefusedRatio, Listeners: g.leaderDB,
+		RefusedRatio: settings.RefusedRatio, Listeners: g.leaderDB, Advisor: advisor{g.checker(), g},
 	})
 	g.leading = lead.Leading
 	runner := jobs.NewRunner(jobs.Config{

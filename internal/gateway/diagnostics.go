@@ -29,7 +29,7 @@ func (g *Gateway) findings(ctx context.Context, within *inbox.Reach) []inbox.Fin
 		Sealing:      settings.hasKeys(),
 		Hidden:       !known && g.public != nil && g.public.local(),
 		RefusedRatio: settings.RefusedRatio,
-		Secrets:      advisor{g.checker(), g},
+		Advisor:      advisor{g.checker(), g},
 		Sheets:       g.catalog,
 	}, within)
 	if within != nil {
@@ -114,8 +114,6 @@ type instanceView struct {
 	gateway *Gateway
 }
 
-var _ doctor.VitalsStore = instanceView{}
-
 func (c instanceView) Sources(ctx context.Context) ([]*inbox.Source, error) {
 	sources, err := c.DB.Sources(ctx)
 	return c.gateway.sourcesOfAll(sources), err
@@ -189,12 +187,14 @@ func (g *Gateway) markUnverifiable(sources []*inbox.Source) []*inbox.Source {
 func (g *Gateway) judge(sources []*inbox.Source, handlers []*inbox.Handler, vitals *inbox.Vitals) *doctor.Judge {
 	return &doctor.Judge{
 		Sources: g.sourcesOfAll(sources), Handlers: g.handlersOfAll(handlers), Vitals: vitals,
-		RefusedRatio: g.cfg.Settings.RefusedRatio, Secrets: advisor{g.checker(), g}, Sheets: g.catalog,
+		RefusedRatio: g.cfg.Settings.RefusedRatio, Advisor: advisor{g.checker(), g}, Sheets: g.catalog,
 	}
 }
 
-// sourceHealth returns the health of each of the sources.
-func (g *Gateway) sourceHealth(ctx context.Context, sources []*inbox.Source) ([]inbox.Assessment, error) {
+// sourceHealth returns the health of each of the sources. Its findings name only handlers within the reach.
+func (g *Gateway) sourceHealth(
+	ctx context.Context, sources []*inbox.Source, within *inbox.Reach,
+) ([]inbox.Assessment, error) {
 	reach := &inbox.Reach{Sources: make([]int64, len(sources)), Handlers: []int64{}}
 	for i, s := range sources {
 		reach.Sources[i] = s.ID
@@ -209,7 +209,7 @@ func (g *Gateway) sourceHealth(ctx context.Context, sources []*inbox.Source) ([]
 	}
 	handlers := g.snapshots.Current().Handlers
 	for _, h := range handlers { // a source's finding names those whose expression has left messages out
-		if h.Expression != "" && health.CallerSees(ctx, h.ID) {
+		if h.Expression != "" && within.Handler(h.ID) {
 			reach.Handlers = append(reach.Handlers, h.ID)
 		}
 	}

@@ -167,8 +167,6 @@ func (w watchedDB) note(task string, started time.Time, err *error) {
 }
 
 // WatchSlots passes the processor's slots on to the reports.
-func (w watchedDB) WatchSlots(report tally.SlotReport) { w.reporter.WatchSlots(report) }
-
 func (w watchedDB) Claim(
 	ctx context.Context, owner string, token inbox.Token, wants []inbox.Want,
 ) (_ []inbox.Claim, _ time.Time, err error) {

@@ -26,6 +26,6 @@ func (g *Gateway) openOutbox(ctx context.Context, s *inbox.Source) (relay.Store,
 	if err != nil {
 		return nil, err
 	}
-	guard := outboxreader.NewGuard(store.(outboxreader.Outbox), g.db.Pool(), s.ID, g.owner)
+	guard := outboxreader.NewGuard(store, g.db.Pool(), s.ID, g.owner)
 	return guardedOutbox{guard, unguarded{store}}, nil
 }

@@ -1,11 +1,8 @@
 package gateway
 
 import (
-	"github.com/inboxd/inboxd/api"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
-
-var _ api.SecretAdvisor = checker{}
 
 // SecretWarnings returns warnings about secrets that are usable but look like mistakes, such as placeholders.
 func (c checker) SecretWarnings(s *inbox.Source) []*inbox.InvalidError {
@@ -14,8 +11,6 @@ func (c checker) SecretWarnings(s *inbox.Source) []*inbox.InvalidError {
 	}
 	return c.catalog.SecretWarnings(c.db.ResolveSource(s))
 }
-
-var _ api.SecretNamer = checker{}
 
 // AdditionalSecretName resolves the secret on its own, so that a broken reference doesn't hide the names of the others.
 func (c checker) AdditionalSecretName(s *inbox.Source, secret inbox.Secret) string {

@@ -268,8 +268,6 @@ func (cmd *DoctorCommand) checkDatabase(ctx context.Context) ([]inbox.Finding, e
 // withoutKeys hides secret errors, because no secret can be decrypted without a key.
 type withoutKeys struct{ *postgres.DB }
 
-var _ doctor.VitalsStore = withoutKeys{}
-
 func (s withoutKeys) Sources(ctx context.Context) ([]*inbox.Source, error) {
 	list, err := s.DB.Sources(ctx)
 	for _, source := range list {

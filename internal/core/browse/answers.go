@@ -30,13 +30,12 @@ type answer struct {
 	Body             []byte
 }
 
-// answersKey is the context key of a function that returns the answers to a batch, by message. The signature of Find is
-// released, and has no room for it.
-type answersKey struct{}
+// Answers returns the kept answers to a batch of messages, by message. It reads them at its first call.
+type Answers func() (map[int64][]answer, error)
 
-// withAnswers lets a Matcher read the answers to messages from the handlers that the filter allows.
-func (s *search) withAnswers(ctx context.Context, messages []*inbox.MessageState) context.Context {
-	return context.WithValue(ctx, answersKey{}, sync.OnceValues(func() (map[int64][]answer, error) {
+// answersTo lets a Matcher read the answers to messages from the handlers that the filter allows.
+func (s *search) answersTo(ctx context.Context, messages []*inbox.MessageState) Answers {
+	return sync.OnceValues(func() (map[int64][]answer, error) {
 		var ids pg.IDSpan
 		for _, m := range messages {
 			ids.Add(m.ID, m.ReceivedAt)
@@ -51,7 +50,7 @@ func (s *search) withAnswers(ctx context.Context, messages []*inbox.MessageState
 			}
 		}
 		return byMessage, err
-	}))
+	})
 }
 
 // WithAnswers makes a Scan look for the text in kept answers too. Unless until is zero, later answers don't count, so a
@@ -61,9 +60,8 @@ func (f *Matcher) WithAnswers(until time.Time) *Matcher {
 	return f
 }
 
-func (f *Matcher) inAnswer(ctx context.Context, m *inbox.Message) (bool, error) {
-	read, ok := ctx.Value(answersKey{}).(func() (map[int64][]answer, error))
-	if !ok || f.answersUntil == nil {
+func (f *Matcher) inAnswer(m *inbox.Message, read Answers) (bool, error) {
+	if read == nil || f.answersUntil == nil {
 		return false, nil
 	}
 	answers, err := read()

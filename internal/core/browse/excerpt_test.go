@@ -33,7 +33,8 @@ func TestExcerpts(t *testing.T) {
 		search := reader.NewMatcher(tt.text, "", false)
 		kept := map[int64]browse.Excerpt{}
 		search.KeepExcerpts(kept)
-		if _, err := search.Find()(t.Context(), &inbox.Message{ID: 1, Headers: headers, Body: []byte(tt.body)}); err != nil {
+		m := &inbox.Message{ID: 1, Headers: headers, Body: []byte(tt.body)}
+		if _, err := search.Find()(t.Context(), m, nil); err != nil {
 			t.Fatal(err)
 		}
 		if e := kept[1]; e.In+" "+e.Before+"["+e.Text+"]"+e.After != tt.want {

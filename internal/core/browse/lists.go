@@ -54,8 +54,7 @@ func (db *DB) ListDeliveries(
 // SearchDeliveries is like ListDeliveries, but lists only the deliveries of messages for which find returns true. find
 // may be nil.
 func (db *DB) SearchDeliveries(
-	ctx context.Context, f inbox.Filter, find func(context.Context, *inbox.Message) (bool, error),
-	after inbox.DeliveryID, limit int,
+	ctx context.Context, f inbox.Filter, find Find, after inbox.DeliveryID, limit int,
 ) (page inbox.Page[inbox.DeliveryState], searched inbox.Searched, err error) {
 	before := after.Message
 	want := limit + 1

@@ -49,25 +49,31 @@ func (r Reader) NewMatcher(text, expression string, isAdmin bool) *Matcher {
 	return m
 }
 
-// Find reports whether a message, with its headers and body, matches.
-type Find = func(context.Context, *inbox.Message) (bool, error)
+// Find reports whether a message matches, with its headers, its body and its answers. answers may be nil.
+type Find = func(ctx context.Context, m *inbox.Message, answers Answers) (bool, error)
 
 // Find returns the function for Scan. It returns nil if there is neither a text nor an expression.
 func (f *Matcher) Find() Find {
 	if f.text == nil && f.expression == "" {
 		return nil
 	}
-	return func(ctx context.Context, m *inbox.Message) (bool, error) { return f.Matches(ctx, m, "message") }
+	return func(ctx context.Context, m *inbox.Message, answers Answers) (bool, error) {
+		return f.matches(ctx, m, "message", answers)
+	}
 }
 
 // Matches reports whether a message or a quarantined request matches. kind is as in Candidate.
 func (f *Matcher) Matches(ctx context.Context, m *inbox.Message, kind string) (bool, error) {
+	return f.matches(ctx, m, kind, nil)
+}
+
+func (f *Matcher) matches(ctx context.Context, m *inbox.Message, kind string, answers Answers) (bool, error) {
 	f.examined++
 	if m.Headers.IsErased() {
 		return false, nil
 	}
 	if f.text != nil {
-		if found, err := f.hasText(ctx, m, kind); !found {
+		if found, err := f.hasText(ctx, m, kind, answers); !found {
 			return false, err
 		}
 	}
@@ -101,7 +107,7 @@ func (f *Matcher) Source(ctx context.Context, id int64) (*inbox.Source, error) {
 }
 
 // hasText reads the message's source only if the search asks for it, which it rarely does.
-func (f *Matcher) hasText(ctx context.Context, m *inbox.Message, kind string) (bool, error) {
+func (f *Matcher) hasText(ctx context.Context, m *inbox.Message, kind string, answers Answers) (bool, error) {
 	if f.reader.Sheets == nil {
 		catalog, err := providers.Embedded()
 		if err != nil {
@@ -138,7 +144,7 @@ func (f *Matcher) hasText(ctx context.Context, m *inbox.Message, kind string) (b
 	if found {
 		return true, nil
 	}
-	return f.inAnswer(ctx, m)
+	return f.inAnswer(m, answers)
 }
 
 // Undecided returns on how many of the first n messages the expression failed, and the first error. A page ends before

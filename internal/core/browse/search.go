@@ -46,8 +46,7 @@ const (
 // SearchMessages returns a page of the messages that ListMessages would list and for which find returns true. The
 // messages passed to find include their headers and bodies.
 func (db *DB) SearchMessages(
-	ctx context.Context, f inbox.Filter, find func(context.Context, *inbox.Message) (bool, error),
-	after inbox.DeliveryID, limit int,
+	ctx context.Context, f inbox.Filter, find Find, after inbox.DeliveryID, limit int,
 ) (page inbox.Page[*inbox.MessageState], searched inbox.Searched, err error) {
 	first, before := rangeAfter(f, after)
 	searched.Messages, page.Next.Message, err = Scan(ctx, db.pool, f, first, before, limit, find,
@@ -151,7 +150,7 @@ func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (
 	if err := s.db.AddPayloads(ctx, piece); err != nil {
 		return false, err
 	}
-	ctx = s.withAnswers(ctx, piece)
+	answers := s.answersTo(ctx, piece)
 	looked := s.Messages
 	if looked == 0 { // or a slow database would leave time for only one message on each page
 		s.started = time.Now()
@@ -162,7 +161,7 @@ func (s *search) searchBatch(ctx context.Context, piece []*inbox.MessageState) (
 		if err := ctx.Err(); err != nil {
 			return false, err
 		}
-		yes, err := s.find(ctx, &m.Message)
+		yes, err := s.find(ctx, &m.Message, answers)
 		if err != nil {
 			return false, err
 		}

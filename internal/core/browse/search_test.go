@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -33,7 +34,7 @@ func TestSearch(t *testing.T) {
 		`UPDATE delivery SET status = 'FAILED' WHERE id IN (SELECT id FROM inbox_message `+
 			`WHERE message_id IN ('m0', 'm800'))`,
 	)
-	find := func(_ context.Context, m *inbox.Message) (bool, error) {
+	find := func(_ context.Context, m *inbox.Message, _ browse.Answers) (bool, error) {
 		if number, ok := strings.CutPrefix(
 			strings.TrimSpace(string(m.Headers)),
 			"X-Number: ",
@@ -95,7 +96,7 @@ func TestSearch(t *testing.T) {
 	}
 	// Retention removes the oldest messages, even during a search. The remaining messages must still be returned.
 	page, searched, err := f.SearchMessages(t.Context(), inbox.Filter{OldestFirst: true},
-		func(_ context.Context, m *inbox.Message) (bool, error) {
+		func(_ context.Context, m *inbox.Message, _ browse.Answers) (bool, error) {
 			f.Exec(t, `DELETE FROM inbox_message WHERE message_id = 'm0'`)
 			return m.MessageID == "m0", nil
 		}, inbox.DeliveryID{}, 1)
@@ -105,7 +106,7 @@ func TestSearch(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	looked := 0
-	_, _, err = f.SearchMessages(ctx, inbox.Filter{}, func(context.Context, *inbox.Message) (bool, error) {
+	_, _, err = f.SearchMessages(ctx, inbox.Filter{}, func(context.Context, *inbox.Message, browse.Answers) (bool, error) {
 		looked++
 		cancel()
 		return false, nil

@@ -1,6 +1,9 @@
 package sourcekeys
 
-import "github.com/inboxd/inboxd/internal/inbox"
+import (
+	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/providers"
+)
 
 // LaneRule says whether the keys of a source's lanes end with the tenant.
 type LaneRule int
@@ -13,7 +16,7 @@ const (
 )
 
 // laneRuleOf returns the rule of a source.
-func laneRuleOf(sheets keySheets, source *inbox.Source) LaneRule {
+func laneRuleOf(sheets *providers.Catalog, source *inbox.Source) LaneRule {
 	if source.TenantKey == "" {
 		return Plain
 	}

@@ -13,25 +13,6 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// keySheets is the part of providers.Catalog that knows that.
-type keySheets interface {
-	Objects(*inbox.Source) (read func(*inbox.Message) string, names func(messageType string) bool)
-	PerTenant(*inbox.Source) (orderingKey, bizKey bool)
-	LanesPerTenant(*inbox.Source) bool
-	ItemTypes(*inbox.Source) inbox.ItemTypeReader
-}
-
-// parentSheets is the part that sheets with parent keys need in addition.
-type parentSheets interface {
-	OwnKey(*inbox.Source) func(*inbox.Message) string
-}
-
-// Both are found by type assertion.
-var (
-	_ keySheets    = (*providers.Catalog)(nil)
-	_ parentSheets = (*providers.Catalog)(nil)
-)
-
 // Keys describes the keys of one version of a source.
 type Keys struct {
 	OwnKey                       func(*inbox.Message) string // nil if no message has its parent's key
@@ -51,7 +32,7 @@ var (
 
 // Reader finds and caches the Keys of sources. It is safe for concurrent use.
 type Reader struct {
-	Sheets   any // usually a *providers.Catalog; may be nil
+	Sheets   *providers.Catalog // may be nil
 	Snapshot func() *inbox.Snapshot
 
 	bySource sync.Map // of *Keys, by the source's id
@@ -62,8 +43,8 @@ func (r *Reader) Of(sourceID int64) *Keys { return r.OfSource(r.Snapshot().Sourc
 
 // OfSource returns the keys of a source, which may be nil.
 func (r *Reader) OfSource(source *inbox.Source) *Keys {
-	sheets, ok := r.Sheets.(keySheets)
-	if !ok {
+	sheets := r.Sheets
+	if sheets == nil {
 		return callersKeys
 	}
 	if source == nil || source.Name == inbox.OwnSource {
@@ -75,9 +56,7 @@ func (r *Reader) OfSource(source *inbox.Source) *Keys {
 	keys := &Keys{source: source, Lanes: laneRuleOf(sheets, source)}
 	keys.object, _ = sheets.Objects(source)
 	keys.ItemTypes = sheets.ItemTypes(source)
-	if parents, ok := sheets.(parentSheets); ok {
-		keys.OwnKey = parents.OwnKey(source)
-	}
+	keys.OwnKey = sheets.OwnKey(source)
 	if source.TenantKey != "" {
 		keys.OrderPerTenant, keys.BizPerTenant = sheets.PerTenant(source)
 	}

@@ -36,11 +36,6 @@ type Outbox interface {
 	Check(ctx context.Context) error
 }
 
-// Admitter is a store that has a Guard.
-type Admitter interface {
-	Admit(ctx context.Context, length time.Duration) error
-}
-
 // Guard stands before an Outbox, and names the reader in its lease. Admit must succeed before the first claim. Admit,
 // Check and Lead must be called from one goroutine.
 type Guard struct {

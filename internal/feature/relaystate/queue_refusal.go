@@ -57,7 +57,12 @@ UPDATE queue_state AS q SET problem = '' WHERE source_id = @source AND ` + store
 
 // EndQueueRefusal removes a source's refusal. It writes nothing if there is none.
 func (db *DB) EndQueueRefusal(ctx context.Context, sourceID int64) error {
-	if _, err := db.pool.Exec(ctx, endRefusal, pgx.StrictNamedArgs{"source": sourceID}); err != nil {
+	return EndRefusal(ctx, db.pool, sourceID)
+}
+
+// EndRefusal is EndQueueRefusal within the caller's transaction.
+func EndRefusal(ctx context.Context, conn pg.Conn, sourceID int64) error {
+	if _, err := conn.Exec(ctx, endRefusal, pgx.StrictNamedArgs{"source": sourceID}); err != nil {
 		return fmt.Errorf("end a queue's refusal: %w", pg.MapError(err))
 	}
 	return nil

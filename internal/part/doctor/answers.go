@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -52,15 +51,15 @@ const quarantineLead = time.Minute
 
 // refusalAdvice says why a source refuses requests for this reason, and what to do. Any commands replace the usual
 // remedy, which doesn't fit the source's sheet then.
-func refusalAdvice(s *inbox.Source, reason string, sheets SecretAdvisor) (advice string, commands []string) {
-	if advisor, ok := sheets.(optional.RefusalAdvisor); ok {
-		return advisor.RefusalAdvice(s, reason)
+func refusalAdvice(s *inbox.Source, reason string, sheets Advisor) (advice string, commands []string) {
+	if sheets != nil {
+		return sheets.RefusalAdvice(s, reason)
 	}
 	return inbox.Advice(reason), nil
 }
 
 // notTaken reports the requests that a source has refused.
-func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio float64, sheets SecretAdvisor) {
+func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio float64, sheets Advisor) {
 	r, severity := &v.Refused, severityWarning
 	advice, commands := refusalAdvice(s, r.Reason, sheets)
 	effect := "If the provider sent these, its messages weren't accepted."

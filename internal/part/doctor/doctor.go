@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
 )
@@ -18,20 +19,15 @@ type Store interface {
 	Condition(ctx context.Context) (*inbox.Condition, error)
 	LockTable(ctx context.Context) (inbox.LockTable, error)
 	System(ctx context.Context) (*inbox.System, error)
-	Stats(ctx context.Context, within *inbox.Reach, window time.Duration) (*inbox.Stats, error)
+	// Vitals returns all measurements for assessing health.
+	Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, error)
 	Sources(ctx context.Context) ([]*inbox.Source, error)
 	Handlers(ctx context.Context) ([]*inbox.Handler, error)
 	PlainSecrets(ctx context.Context) (int, error)
-	// LatestFailures returns, for each handler, one recent FAILED delivery and one recent MANUAL_REQUIRED delivery.
-	LatestFailures(ctx context.Context, within *inbox.Reach) ([]inbox.LatestFailure, error)
 	UnregisteredPaths(ctx context.Context) ([]inbox.UnregisteredPath, error)
-}
-
-// VitalsStore is an optional extension of Store that provides all measurements for assessing health. Without it,
-// stalled work and unrouted messages aren't detected.
-type VitalsStore interface {
-	Store
-	Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, error)
+	// Exposures lists the privileges of other roles on inboxd's tables and on outboxes.
+	Exposures(ctx context.Context) ([]inbox.Exposure, error)
+	Pool() pg.Pool
 }
 
 // Instance describes the configuration of the instance that runs the checks.
@@ -43,7 +39,7 @@ type Instance struct {
 	Hidden bool
 
 	RefusedRatio float64            // see Judge.RefusedRatio
-	Secrets      SecretAdvisor      // see Judge.Secrets
+	Advisor      Advisor            // see Judge.Advisor
 	Sheets       *providers.Catalog // see Judge.Sheets
 }
 
@@ -126,7 +122,7 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 	}
 	sources, errSources := store.Sources(ctx)
 	handlers, errHandlers := store.Handlers(ctx)
-	vitals, errVitals := measure(ctx, store, within)
+	vitals, errVitals := store.Vitals(ctx, within)
 	if err := errors.Join(errSources, errHandlers, errVitals); err != nil {
 		if system == nil || system.Schema.Applied >= system.Schema.Known { // otherwise the old schema is the cause
 			e.checkFailed("sources, handlers and deliveries", err)
@@ -136,7 +132,7 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 	judge := Judge{Sources: sources, Handlers: handlers, Vitals: vitals}
 	if e.instance != nil {
 		judge.RefusedRatio = e.instance.RefusedRatio
-		judge.Secrets = e.instance.Secrets
+		judge.Advisor = e.instance.Advisor
 		judge.Sheets = e.instance.Sheets
 	}
 	if judge.Sheets == nil {
@@ -165,16 +161,4 @@ func (e *examination) examine(ctx context.Context, store Store, within *inbox.Re
 	}
 	e.misspelledTypes(ctx, store, within, sources, handlers)
 	e.keylessSources(ctx, store, &judge, within)
-}
-
-func measure(ctx context.Context, store Store, within *inbox.Reach) (*inbox.Vitals, error) {
-	if store, ok := store.(VitalsStore); ok {
-		return store.Vitals(ctx, within)
-	}
-	stats, err := store.Stats(ctx, within, time.Minute)
-	if err != nil {
-		return nil, err
-	}
-	failures, err := store.LatestFailures(ctx, within)
-	return &inbox.Vitals{Stats: *stats, Failures: failures, Led: true}, err
 }

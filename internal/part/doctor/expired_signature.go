@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/units"
 )
@@ -14,9 +13,8 @@ var refusalKinds = []string{"handler_failing", "breaker_open", "deliveries_faile
 
 // expiredSignatures suggests as_provider in a handler's findings, if the handler began to refuse a message only after
 // its provider's signature had expired.
-func (v *verdict) expiredSignatures(h *inbox.Handler, m *handlerVitals, advisor SecretAdvisor) {
-	signatures, ok := advisor.(optional.SignatureAdvisor)
-	if !ok {
+func (v *verdict) expiredSignatures(h *inbox.Handler, m *handlerVitals, advisor Advisor) {
+	if advisor == nil {
 		return
 	}
 	for i := range v.findings {
@@ -28,7 +26,7 @@ func (v *verdict) expiredSignatures(h *inbox.Handler, m *handlerVitals, advisor 
 		if !slices.Contains(refusalKinds, f.Kind) || failure.RefusedAfter == 0 {
 			continue
 		}
-		if lifetime := signatures.SignatureLifetime(h, failure.SourceID); lifetime > 0 && failure.RefusedAfter > lifetime {
+		if lifetime := advisor.SignatureLifetime(h, failure.SourceID); lifetime > 0 && failure.RefusedAfter > lifetime {
 			f.Effect += fmt.Sprintf(" The handler refused the message only when it was old, and the provider's signature "+
 				"expires after %s. If the app verifies that signature, let inboxd sign each attempt again.",
 				units.Duration(lifetime))

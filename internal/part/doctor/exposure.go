@@ -8,12 +8,6 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// ExposureStore is an optional extension of Store that lists the privileges of other roles on inboxd's tables and on
-// outboxes.
-type ExposureStore interface {
-	Exposures(ctx context.Context) ([]inbox.Exposure, error)
-}
-
 // Exposures returns the findings about privileges of other roles on inboxd's tables and on outboxes.
 func Exposures(ctx context.Context, store Store) []inbox.Finding {
 	e := &examination{}
@@ -22,11 +16,7 @@ func Exposures(ctx context.Context, store Store) []inbox.Finding {
 }
 
 func (e *examination) exposures(ctx context.Context, store Store) {
-	privileges, ok := store.(ExposureStore)
-	if !ok {
-		return
-	}
-	list, err := privileges.Exposures(ctx)
+	list, err := store.Exposures(ctx)
 	if err != nil {
 		e.checkFailed("the privileges on tables", err)
 	}

@@ -33,7 +33,7 @@ func ignoresAllTypes(s *inbox.Source, g *inbox.GapState) bool {
 }
 
 // gaps reports what the gap check has found, and whether it still runs. g is nil if the source has no API key.
-func (v *verdict) gaps(s *inbox.Source, g *inbox.GapState, sheets SecretAdvisor) {
+func (v *verdict) gaps(s *inbox.Source, g *inbox.GapState, sheets Advisor) {
 	const unnoticed = "Events that never arrive go unnoticed."
 	about, enterKey := "The gap check of the source "+s.Name+" ", "inboxd sources change "+s.Name+" --api-key-file -"
 	if s.APIKey == "" && s.OnGap == inbox.OnGapStore {
@@ -69,7 +69,7 @@ func (v *verdict) gaps(s *inbox.Source, g *inbox.GapState, sheets SecretAdvisor)
 	v.otherTypes(s, g)
 }
 
-func (v *verdict) missingEvents(s *inbox.Source, g *inbox.GapState, sheets SecretAdvisor) {
+func (v *verdict) missingEvents(s *inbox.Source, g *inbox.GapState, sheets Advisor) {
 	if g.Refused.N > 0 {
 		problem := fmt.Sprintf("%s in the quarantine of the source %s",
 			formatCount(g.Refused, "event that the provider lists is", "events that the provider lists are"),

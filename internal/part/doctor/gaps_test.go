@@ -88,7 +88,9 @@ func TestGapFindings(t *testing.T) {
 }
 
 // keylessSheet is a sheet whose provider has no secret.
-type keylessSheet struct{}
+type keylessSheet struct{ Advisor }
+
+func (keylessSheet) SeparatingKey(*inbox.Source) string { return "" }
 
 func (keylessSheet) SecretWarnings(*inbox.Source) []*inbox.InvalidError { return nil }
 
@@ -103,7 +105,7 @@ func TestRefusedGapWithoutASecret(t *testing.T) {
 	g.RefusedFor = "signature_mismatch"
 	judge := Judge{
 		Sources:  []*inbox.Source{{ID: 1, Name: "shop", Enabled: true, APIKey: "key"}},
-		Handlers: []*inbox.Handler{{ID: 1, Sources: []string{"*"}}}, Secrets: keylessSheet{},
+		Handlers: []*inbox.Handler{{ID: 1, Sources: []string{"*"}}}, Advisor: keylessSheet{},
 		Vitals: &inbox.Vitals{At: now, Gaps: map[int64]*inbox.GapState{1: g}},
 	}
 	f := judge.Assess(nil)[0].Findings[0]

@@ -24,7 +24,7 @@ type Judge struct {
 	// RefusedRatio is the fraction of refused requests at which the finding about them is a warning, even if the latest
 	// request was accepted. 0 selects the default, 0.2.
 	RefusedRatio float64
-	Secrets      SecretAdvisor      // optional
+	Advisor      Advisor            // optional
 	Sheets       *providers.Catalog // without it, every type of webhook counts as a fact
 }
 
@@ -57,7 +57,7 @@ func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 		j.orderBreaks(v, h, measured.OrderBreaks)
 		v.swaps(h, j.Vitals.Counts.Swaps[h.ID])
 		j.droppedParameters(v, h)
-		v.expiredSignatures(h, measured, j.Secrets)
+		v.expiredSignatures(h, measured, j.Advisor)
 		v.rejectedTypes(h, measured.Types, j.Sources)
 		v.sentTwice(h, twins[h.Name])
 		all = append(all, v.end())

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/internal/core/browse"
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -20,12 +19,11 @@ func (e *examination) keylessSources(ctx context.Context, store Store, j *Judge,
 			ordered = append(ordered, s.ID)
 		}
 	}
-	db, ok := store.(optional.PoolOwner)
-	if !ok || len(ordered) == 0 {
+	if len(ordered) == 0 {
 		return
 	}
 
-	keyless, err := browse.KeylessSources(ctx, db.Pool(), ordered)
+	keyless, err := browse.KeylessSources(ctx, store.Pool(), ordered)
 	if err != nil {
 		e.checkFailed("the latest messages", err)
 	}

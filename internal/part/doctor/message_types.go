@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/core/browse"
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -38,11 +37,7 @@ func (v *verdict) doubtfulTypes(h *inbox.Handler) {
 func (e *examination) misspelledTypes(
 	ctx context.Context, store Store, within *inbox.Reach, sources []*inbox.Source, handlers []*inbox.Handler,
 ) {
-	db, ok := store.(optional.PoolOwner)
-	if !ok {
-		return
-	}
-	found, err := browse.MisspelledTypes(ctx, db.Pool(), within, sources, handlers...)
+	found, err := browse.MisspelledTypes(ctx, store.Pool(), within, sources, handlers...)
 	if err != nil {
 		e.checkFailed("the latest messages", err)
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/shell"
@@ -125,11 +124,10 @@ func (f finding) adviseOnLongKey(h *inbox.Handler, b *tally.OrderBreaks) {
 // sharedOrder reports a source whose tenants wait for each other because of its tenant key. The source may have one
 // shop and a key for rates, so it is a note. It has no action, because the operator must choose the time.
 func (j *Judge) sharedOrder(v *verdict, s *inbox.Source) {
-	advisor, ok := j.Secrets.(optional.TenantAdvisor)
-	if !ok {
+	if j.Advisor == nil {
 		return
 	}
-	key := advisor.SeparatingKey(s)
+	key := j.Advisor.SeparatingKey(s)
 	keepsOrder := func(h *inbox.Handler) bool { return h.Ordering == inbox.OrderingKey && h.SubscribesTo(s.Name) }
 	if key == "" || !slices.ContainsFunc(j.Handlers, keepsOrder) {
 		return

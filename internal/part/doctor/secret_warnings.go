@@ -6,16 +6,9 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// SecretAdvisor finds secrets that are valid but look wrong, such as placeholders.
-type SecretAdvisor interface {
-	// SecretWarnings returns a warning, with the field name, for each such secret or password of a source. Warnings
-	// never contain the secret.
-	SecretWarnings(*inbox.Source) []*inbox.InvalidError
-}
-
 // suspiciousSecrets reports a source's secrets that are easy to guess or that the provider probably doesn't sign with.
 // It doesn't change the source's state, because a test setup with a placeholder does work.
-func (v *verdict) suspiciousSecrets(s *inbox.Source, advisor SecretAdvisor) {
+func (v *verdict) suspiciousSecrets(s *inbox.Source, advisor Advisor) {
 	if advisor == nil {
 		return
 	}

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/apiversion"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -58,8 +57,8 @@ func (j *Judge) differentBodies(v *verdict, s *inbox.Source, t tally.Tally) {
 	deliver := deliverQuarantined(s.Name, inbox.DifferentBody)
 	intended := changeSource("This is intended", s.Name, object{"ignore_different_bodies": true},
 		"--ignore-different-bodies")
-	if advisor, ok := j.Secrets.(optional.DuplicateAdvisor); ok {
-		if settings := advisor.SettingsForVersions(s); settings != nil {
+	if j.Advisor != nil {
+		if settings := j.Advisor.SettingsForVersions(s); settings != nil {
 			f.Effect += "If two endpoints with different API versions send here, your app has got only the version " +
 				"that came first. The commands deliver each version once, and still recognise a retry. Declare " +
 				"them intended only if your app needs none of them."

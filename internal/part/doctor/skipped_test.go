@@ -11,7 +11,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
-type versionAdvisor struct{ SecretAdvisor }
+type versionAdvisor struct{ Advisor }
 
 func (versionAdvisor) SettingsForVersions(s *inbox.Source) json.RawMessage {
 	return connect.SettingsForVersions(s)
@@ -28,7 +28,7 @@ func TestAdviceOnDifferentBodies(t *testing.T) {
 		"Stripe":               {inbox.Source{Provider: "stripe"}, "Deliver each version", `"own_message" under`},
 		"Stripe after connect": {inbox.Source{Provider: "stripe", Settings: ofConnect}, "twice", "own_message"},
 	} {
-		judge := Judge{Vitals: &inbox.Vitals{}, Secrets: versionAdvisor{}}
+		judge := Judge{Vitals: &inbox.Vitals{}, Advisor: versionAdvisor{}}
 		v := judge.begin(inbox.Subject{SourceID: 1}, "shop")
 		judge.differentBodies(&v, &test.source, tally.Tally{Total: 1})
 		got := fmt.Sprint(v.findings)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/units"
@@ -81,7 +80,7 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 	v.heldMessages(s, m.held)
 	if s.Enabled {
 		v.leftInBacklog(s, m)
-		v.gaps(s, gaps, j.Secrets)
+		v.gaps(s, gaps, j.Advisor)
 		v.unroutedUnmeasured(s, j.Vitals.UnroutedError)
 		v.silence(s, &m.traffic)
 		v.unsigned(s)
@@ -94,8 +93,8 @@ func (j *Judge) source(v *verdict, s *inbox.Source, m *sourceVitals) {
 
 func (j *Judge) sourceFacts(s *inbox.Source, m *sourceVitals) health.SourceFacts {
 	facts := health.SourceFacts{SourceStats: m.traffic, Led: j.Vitals.Led, Leftovers: m.held.Count.N}
-	if advisor, ok := j.Secrets.(optional.UnsignedAdvisor); ok && m.traffic.Answers.Unsigned.Total > 0 {
-		facts.AlsoUnsigned = advisor.AlsoUnsigned(s)
+	if j.Advisor != nil && m.traffic.Answers.Unsigned.Total > 0 {
+		facts.AlsoUnsigned = j.Advisor.AlsoUnsigned(s)
 	}
 
 	var unrouted int64
@@ -134,7 +133,7 @@ func (j *Judge) sourceCause(v *verdict, s *inbox.Source, m *sourceVitals, backlo
 	case health.SecretUnusable:
 		v.sourceSecret(s)
 	case health.NotTaken:
-		v.notTaken(s, &m.traffic, cmp.Or(j.RefusedRatio, defaultRefusedRatio), j.Secrets)
+		v.notTaken(s, &m.traffic, cmp.Or(j.RefusedRatio, defaultRefusedRatio), j.Advisor)
 	case health.Unconfirmed:
 		v.unconfirmed(s, m.refused())
 	default:
@@ -217,7 +216,7 @@ func (j *Judge) sourceAdvice(v *verdict, s *inbox.Source, m *sourceVitals) {
 			"The source has been changed since the oldest request was refused, so the requests may be accepted now.",
 		).counts(q.Count).addActions(verifyAgain(s.Name, false))
 	}
-	v.suspiciousSecrets(s, j.Secrets)
+	v.suspiciousSecrets(s, j.Advisor)
 	j.sharedOrder(v, s)
 	if !slices.ContainsFunc(j.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(s.Name) }) {
 		v.advise(severityNote, "source_without_handler", "The source "+s.Name+" has no handler that subscribes to it",

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/meter"
@@ -78,12 +77,11 @@ func (l *Leader) countSources(sources []inbox.SourceStats) {
 
 // isRefusing reports whether a source is failing because it refuses requests.
 func (l *Leader) isRefusing(s *inbox.SourceStats) bool {
-	advisor, ok := l.cfg.Store.(optional.UnsignedAdvisor)
-	if !ok || s.Answers.Unsigned.Total == 0 {
+	if l.cfg.Advisor == nil || s.Answers.Unsigned.Total == 0 {
 		return health.Refusing(s, false)
 	}
 	source := l.cfg.Snapshots.Current().SourceByID(s.SourceID)
-	return health.Refusing(s, source != nil && advisor.AlsoUnsigned(source))
+	return health.Refusing(s, source != nil && l.cfg.Advisor.AlsoUnsigned(source))
 }
 
 // notifySilent sends one notice for each period of silence. The notice's id contains the time of the last accepted
@@ -119,8 +117,8 @@ func (l *Leader) notifyRefusing(ctx context.Context, s *inbox.SourceStats) error
 		return nil
 	}
 	advice := inbox.Advice(s.Refusal.For)
-	if advisor, ok := l.cfg.Store.(optional.RefusalAdvisor); ok {
-		advice, _ = advisor.RefusalAdvice(l.cfg.Snapshots.Current().SourceByID(s.SourceID), s.Refusal.For)
+	if l.cfg.Advisor != nil {
+		advice, _ = l.cfg.Advisor.RefusalAdvice(l.cfg.Snapshots.Current().SourceByID(s.SourceID), s.Refusal.For)
 	}
 	err := l.cfg.Store.Tell(ctx, inbox.Notice{
 		ID:   fmt.Sprintf("%s/%d/%s", inbox.NoticeSourceRefusing, s.SourceID, s.Changed.UTC().Format(time.RFC3339Nano)),

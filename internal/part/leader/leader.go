@@ -33,6 +33,8 @@ type Store interface {
 	// SweepLanes checks a page of lanes, and releases the next delivery of each lane that is waiting for nothing. It
 	// returns the number of lanes released and the cursor for the next page.
 	SweepLanes(ctx context.Context, after inbox.Lane, page int) (moved int, next inbox.Lane, err error)
+	// RetryEarly gives up to page failed deliveries of a handler with pass_rejected an attempt before their retry is due.
+	RetryEarly(ctx context.Context, handler int64, page int) (int, error)
 	// Backlogs counts each handler's waiting deliveries, up to limit.
 	Backlogs(ctx context.Context, limit int) ([]inbox.Backlog, error)
 	// Parking lists the places where messages, deliveries or requests wait for an operator.
@@ -40,6 +42,14 @@ type Store interface {
 	// SourceStats returns each source's recently accepted and refused requests, across all instances.
 	SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.SourceStats, error)
 	Teller
+}
+
+// Advisor answers the questions that need a source's sheet.
+type Advisor interface {
+	// RefusalAdvice is inbox.Advice, fitted to the source's sheet. The source may be nil.
+	RefusalAdvice(source *inbox.Source, reason string) (advice string, commands []string)
+	// AlsoUnsigned reports whether the source's provider sends unsigned requests beside its webhooks.
+	AlsoUnsigned(*inbox.Source) bool
 }
 
 // Teller sends a notice to operators as a message of inboxd's own source, if any handler subscribes to it. Sending the
@@ -64,12 +74,13 @@ const (
 	turnTimeout    = 10 * time.Second
 )
 
-// Config configures a Leader. All fields except Logger and Listeners are required.
+// Config configures a Leader. All fields except Logger, Listeners and Advisor are required.
 type Config struct {
 	Store      Store
 	Snapshots  Snapshots
 	Listeners  ListenerStore
-	Owner      string // this instance's name, unique among the instances
+	Advisor    Advisor // if nil, refusals are judged without the sheets
+	Owner      string  // this instance's name, unique among the instances
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 

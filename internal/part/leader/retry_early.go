@@ -5,7 +5,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/core/retries"
 )
 
@@ -14,15 +13,11 @@ const earlyPage = 5000
 // retryEarly starts the early attempts of the handlers with pass_rejected.
 func (l *Leader) retryEarly(ctx context.Context) (wait time.Duration, failed error) {
 	wait = retries.SampleEvery
-	store, ok := l.cfg.Store.(optional.EarlyRetrier)
-	if !ok {
-		return wait, nil
-	}
 	for h := range l.early.All(ctx, l.cfg.Snapshots.Current().Handlers) {
 		if !h.PassRejected || h.Paused {
 			continue
 		}
-		n, err := store.RetryEarly(ctx, h.ID, earlyPage)
+		n, err := l.cfg.Store.RetryEarly(ctx, h.ID, earlyPage)
 		failed = errors.Join(failed, err)
 		if n >= earlyPage {
 			wait = leaderTurn

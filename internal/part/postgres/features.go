@@ -21,6 +21,7 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/part/postgres/diagnosis"
 	"github.com/inboxd/inboxd/internal/part/postgres/stats"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // The aliases keep the embedded fields unexported.
@@ -65,9 +66,9 @@ type features struct {
 	sheets browse.Sheets
 }
 
-// WithSheets sets the sheets with which jobs and erasures search messages. The default is the built-in sheets. A
-// providers.Catalog also names the objects of latest_only, and the keys that are counted for each tenant.
-func WithSheets(s browse.Sheets) Option {
+// WithSheets sets the sheets with which jobs and erasures search messages. The default is the built-in sheets.
+// They also name the objects of latest_only, and the keys that are counted for each tenant.
+func WithSheets(s *providers.Catalog) Option {
 	return func(db *DB) {
 		db.sheets = s
 		db.sourceKeys.Sheets = s

@@ -215,7 +215,7 @@ func (db *DB) changeSource(
 		if err := tx.QueryRow(ctx, updateSource, args).Scan(&source.UpdatedAt); err != nil {
 			return err
 		}
-		if err := relaystate.NewRefusals(tx).EndQueueRefusal(ctx, source.ID); err != nil {
+		if err := relaystate.EndRefusal(ctx, tx, source.ID); err != nil {
 			return err
 		}
 		if err := gapcheck.AdjustToSource(ctx, tx, &before, source, now); err != nil {

@@ -77,6 +77,21 @@ type Balanced interface {
 	Balanced()
 }
 
+// Sharing is a Reader that can't tell its predecessor from another program's consumer by itself. It needs a note that
+// is kept with the source's lease: whether the source's reader is the queue's only consumer.
+type Sharing interface {
+	Reader
+	NoteSoleConsumer(load func(context.Context) (bool, error), save func(context.Context, bool) error)
+}
+
+// Refusable is a Reader whose broker can refuse the messages that it has, while polls that find none succeed. So only a
+// stored message shows that such a refusal has ended.
+type Refusable interface {
+	Reader
+	// IsRefusal reports whether an error of Next is such a refusal.
+	IsRefusal(error) bool
+}
+
 // Owned is a Reader that records its source at the broker, so that no other source takes its messages.
 type Owned interface {
 	Reader

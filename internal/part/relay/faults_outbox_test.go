@@ -73,6 +73,9 @@ func (l outboxLink) Reclaim(
 	})
 }
 
+func (outboxLink) Admit(context.Context, time.Duration) error { return nil }
+func (outboxLink) Check(context.Context) error                { return nil }
+
 func (l outboxLink) OrderedClaimed(ctx context.Context) (bool, error) {
 	isOrderedClaim := func(t *task) bool { return t.track() == inbox.OrderedTasks && !t.leaseEnd.IsZero() }
 	return call(ctx, l.link, "outbox check", func() bool { return slices.ContainsFunc(l.tasks, isOrderedClaim) })

@@ -41,7 +41,7 @@ func relayAll(run *faults.Run, w *world, source *inbox.Source) {
 			Open:      func(context.Context, *inbox.Source) (Store, error) { return outboxLink{l}, nil },
 			OpenQueue: opens(&queueLink{link: l}), Inbox: l, States: newFakeOutbox(), Teller: &tellFake{},
 			Snapshots: fixed{&inbox.Snapshot{Version: 1, Sources: []*inbox.Source{source}}},
-			Owner:     p.Name, Registerer: prometheus.NewRegistry(),
+			Owner:     p.Name, Registerer: prometheus.NewRegistry(), Queues: unshared{},
 		}).Run(ctx)
 	})
 	defer stop()

@@ -54,6 +54,12 @@ type States interface {
 	SaveOutboxState(ctx context.Context, sourceID int64, state inbox.OutboxState) error
 	// SaveQueueState is like SaveOutboxState for a queue. It also returns a summary of the source's quarantined messages.
 	SaveQueueState(ctx context.Context, sourceID int64, state inbox.QueueState) (inbox.HeldMessages, error)
+
+	// QueueRefusal returns why a queue.Refusable has refused its messages, or "".
+	QueueRefusal(ctx context.Context, sourceID int64) (string, error)
+	// SaveQueueRefusal does nothing if the source has been changed since it was loaded.
+	SaveQueueRefusal(ctx context.Context, source *inbox.Source, cause string) error
+	EndQueueRefusal(ctx context.Context, sourceID int64) error
 }
 
 // saveTimeout is the time limit for storing the state of an outbox or a queue.
@@ -98,23 +104,16 @@ func (o *outboxFeed) blockedBy() string {
 	return ""
 }
 
-// Checker is an optional extension of Store. Check finds faults that don't make a claim fail, such as a row-level
-// security policy that hides rows from the relay.
-type Checker interface {
-	Check(ctx context.Context) error
-}
-
 // checkEvery is the interval between checks while the outbox has no fault.
 const checkEvery = 10 * time.Second
 
 // check checks the outbox for faults. A fault is reported as the source's problem, but the relay continues with the
 // tasks that it can see.
 func (o *outboxFeed) check(ctx context.Context) {
-	store, ok := o.Store.(Checker)
-	if !ok || o.problem.Load() != nil || time.Now().Before(o.checkAt) {
+	if o.problem.Load() != nil || time.Now().Before(o.checkAt) {
 		return
 	}
-	switch err := store.Check(ctx); {
+	switch err := o.Check(ctx); {
 	case err == nil:
 		o.checkAt = time.Now().Add(checkEvery)
 		if o.fault.Swap(nil) != nil {

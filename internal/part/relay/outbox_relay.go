@@ -24,6 +24,10 @@ type Store interface {
 	processor.Store // its Messages method returns a nil body for an unusable or oversized event
 	leader.LeaseStore
 	leader.ReclaimStore
+	// Admit decides whether this installation may read the outbox. It returns outboxreader.ErrWait until that is known.
+	Admit(ctx context.Context, length time.Duration) error
+	// Check finds faults that don't make a claim fail, such as a row-level security policy that hides rows from the relay.
+	Check(ctx context.Context) error
 	// OrderedClaimed reports whether any instance has a claim on an ordered task.
 	OrderedClaimed(ctx context.Context) (bool, error)
 	// Sweep deletes up to page tasks that finished more than keep ago. It returns the number deleted.
@@ -68,7 +72,6 @@ const (
 // were written, and the claim query doesn't need to examine ordering keys.
 type relay struct {
 	Store
-	reader    outboxreader.Admitter // the same Store, if it watches for other readers; otherwise nil
 	source    *inbox.Source
 	settings  inbox.OutboxSettings
 	inbox     Inbox
@@ -103,8 +106,7 @@ type group struct {
 func newRelay(source *inbox.Source, settings inbox.OutboxSettings, store Store, cfg Config, m *relayMetrics) *relay {
 	log := cfg.Logger.With().Str("source", source.Name).Logger()
 	r := &relay{Store: store, source: source, settings: settings, inbox: cfg.Inbox, log: log}
-	r.reader, _ = store.(outboxreader.Admitter)
-	r.unavailable.Store(r.reader != nil) // until the first turn has admitted it
+	r.unavailable.Store(true) // until the first turn has admitted it
 	r.lease = leader.Lease{Store: store, Owner: cfg.Owner, Length: relayLease, Logger: log}
 	r.reclaimer = leader.Reclaimer{Store: store, Snapshots: r, Owner: cfg.Owner, Reclaimed: m.reclaimed, Logger: log}
 	r.processor = processor.New(processor.Config{
@@ -309,12 +311,10 @@ func (r *relay) setProblem(err error) {
 // turn takes or renews the leader's lease, which also shows whether the outbox is usable again. On the leader it then
 // reclaims expired claims, enables ordered claims and deletes finished tasks.
 func (r *relay) turn(ctx context.Context) error {
-	if r.reader != nil {
-		if err := r.reader.Admit(ctx, relayLease); errors.Is(err, outboxreader.ErrWait) {
-			return nil
-		} else if err != nil {
-			return err
-		}
+	if err := r.Admit(ctx, relayLease); errors.Is(err, outboxreader.ErrWait) {
+		return nil
+	} else if err != nil {
+		return err
 	}
 	if r.unavailable.Load() {
 		r.lease.Renew() // force a write, so that a read-only server doesn't appear healthy

@@ -20,6 +20,8 @@ import (
 
 // fakeOutbox keeps ordered tasks in memory. Tasks are claimed in order, and released tasks can be claimed again.
 type fakeOutbox struct {
+	States // for the refusals, which no queue of these tests has
+
 	mu      sync.Mutex
 	waiting []*inbox.Message // ID is the task's number
 	claimed map[int64]*inbox.Message
@@ -86,6 +88,9 @@ func (f *fakeOutbox) Record(_ context.Context, _ string, results []inbox.Result)
 }
 
 // OrderedClaimed also simulates Reclaim: tasks claimed by another instance are released a minute later.
+func (f *fakeOutbox) Admit(context.Context, time.Duration) error { return nil }
+func (f *fakeOutbox) Check(context.Context) error                { return nil }
+
 func (f *fakeOutbox) OrderedClaimed(context.Context) (bool, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

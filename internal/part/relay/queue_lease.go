@@ -5,9 +5,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
+	"github.com/inboxd/inboxd/internal/part/queue"
 )
 
 const (
@@ -28,27 +28,15 @@ type QueueStore interface {
 	// TakeQueueLease takes or renews the lease. It returns false while another instance has it.
 	TakeQueueLease(ctx context.Context, sourceID int64, owner string, length time.Duration) (bool, error)
 	ReleaseQueueLease(ctx context.Context, sourceID int64, owner string) error
+	// SoleConsumer returns the note of a queue.Sharing. Only the lease's owner can change it.
+	SoleConsumer(ctx context.Context, sourceID int64) (bool, error)
+	SetSoleConsumer(ctx context.Context, sourceID int64, owner string, sole bool) error
 
 	// SaveQueueGap records a range of messages that the queue removed unread. It is safe to repeat.
 	SaveQueueGap(ctx context.Context, sourceID int64, gap inbox.QueueGap) error
 	// SkippedMessages returns the total number of messages in the recent gaps.
 	SkippedMessages(ctx context.Context, sourceID int64) (int64, error)
 }
-
-// unshared is the QueueStore that is used if Config.Queues is nil. It always grants the lease and records no gaps.
-type unshared struct{}
-
-func (unshared) QueueLease(context.Context, int64, string, time.Duration) (bool, string, error) {
-	return true, "", nil
-}
-
-func (unshared) TakeQueueLease(context.Context, int64, string, time.Duration) (bool, error) {
-	return true, nil
-}
-
-func (unshared) ReleaseQueueLease(context.Context, int64, string) error    { return nil }
-func (unshared) SaveQueueGap(context.Context, int64, inbox.QueueGap) error { return nil }
-func (unshared) SkippedMessages(context.Context, int64) (int64, error)     { return 0, nil }
 
 // readWithLease waits for the source's lease. Then it reads until the lease is lost or reads have failed for
 // handOverAfter.
@@ -81,17 +69,16 @@ func (r *reader) readWithLease(ctx context.Context) {
 	periodic.Sleep(ctx, 2*leasePoll) // give the other instances the first chance to take the lease
 }
 
-// connectNote gives an optional.SharingReader its note.
+// connectNote gives a queue.Sharing its note.
 func (r *reader) connectNote() {
-	sharing, needed := r.queue.(optional.SharingReader)
-	store, kept := r.cfg.Queues.(optional.SoleConsumerStore)
-	if !needed || !kept {
+	sharing, needed := r.queue.(queue.Sharing)
+	if !needed {
 		return
 	}
 	sharing.NoteSoleConsumer(
-		func(ctx context.Context) (bool, error) { return store.SoleConsumer(ctx, r.source.ID) },
+		func(ctx context.Context) (bool, error) { return r.cfg.Queues.SoleConsumer(ctx, r.source.ID) },
 		func(ctx context.Context, sole bool) error {
-			return store.SetSoleConsumer(ctx, r.source.ID, r.cfg.Owner, sole)
+			return r.cfg.Queues.SetSoleConsumer(ctx, r.source.ID, r.cfg.Owner, sole)
 		})
 }
 

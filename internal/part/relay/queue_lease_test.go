@@ -16,9 +16,25 @@ import (
 	"github.com/inboxd/inboxd/internal/part/queue"
 )
 
+// unshared is a QueueStore that always grants the lease, and records no gaps.
+type unshared struct{ QueueStore }
+
+func (unshared) QueueLease(context.Context, int64, string, time.Duration) (bool, string, error) {
+	return true, "", nil
+}
+
+func (unshared) TakeQueueLease(context.Context, int64, string, time.Duration) (bool, error) {
+	return true, nil
+}
+
+func (unshared) ReleaseQueueLease(context.Context, int64, string) error    { return nil }
+func (unshared) SaveQueueGap(context.Context, int64, inbox.QueueGap) error { return nil }
+func (unshared) SkippedMessages(context.Context, int64) (int64, error)     { return 0, nil }
+
 // sharedStore is the database of several instances that read one source.
 type sharedStore struct {
 	States
+	QueueStore
 	mu      sync.Mutex
 	owner   string
 	expires time.Time

@@ -3,10 +3,10 @@ package relay
 import (
 	"context"
 
-	"github.com/inboxd/inboxd/internal/core/optional"
+	"github.com/inboxd/inboxd/internal/part/queue"
 )
 
-// refusal is what a reader knows of a queue that has refused its messages; see optional.RefusableReader. It is the
+// refusal is what a reader knows of a queue that has refused its messages; see queue.Refusable. It is the
 // reader's problem whenever there is no other, until any instance stores a message or the source is changed.
 type refusal struct {
 	cause   string // "" if there is no refusal
@@ -15,7 +15,7 @@ type refusal struct {
 
 // noteRefusal records an error of Next if it is a refusal.
 func (r *reader) noteRefusal(ctx context.Context, err error) {
-	if q, ok := r.queue.(optional.RefusableReader); ok && q.IsRefusal(err) {
+	if q, ok := r.queue.(queue.Refusable); ok && q.IsRefusal(err) {
 		r.setRefusal(ctx, err.Error())
 	}
 }
@@ -23,27 +23,24 @@ func (r *reader) noteRefusal(ctx context.Context, err error) {
 // setRefusal records a refusal, or its end if cause is "". It writes at once, because the next report could overwrite
 // what another instance has seen in the meantime.
 func (r *reader) setRefusal(ctx context.Context, cause string) {
-	if r.refusals() != nil {
+	if r.isRefusable() {
 		r.refusal = refusal{cause: cause, unsaved: true}
 		r.syncRefusal(ctx)
 	}
 }
 
-// refusals returns nil if the queue has no refusals, or if they can't be stored.
-func (r *reader) refusals() (store optional.RefusalStore) {
-	if _, ok := r.queue.(optional.RefusableReader); ok {
-		store, _ = r.cfg.States.(optional.RefusalStore)
-	}
-	return store
+func (r *reader) isRefusable() bool {
+	_, ok := r.queue.(queue.Refusable)
+	return ok
 }
 
 // syncRefusal saves what this reader has seen, or else loads what the others have. If the database is unreachable,
 // which is reported elsewhere, the next report tries again.
 func (r *reader) syncRefusal(ctx context.Context) {
-	store := r.refusals()
-	if store == nil {
+	if !r.isRefusable() {
 		return
 	}
+	store := r.cfg.States
 	limited, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 	switch {

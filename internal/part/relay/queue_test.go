@@ -98,7 +98,7 @@ func TestQueueIsToldLast(t *testing.T) {
 			ID: 1, Name: "erp", Provider: inbox.ProviderQueue, Queue: "amqp://host/?queue=erp", Enabled: true,
 		}
 		relays := New(Config{
-			OpenQueue: opens(q), Inbox: to, States: newFakeOutbox(),
+			OpenQueue: opens(q), Inbox: to, States: newFakeOutbox(), Queues: unshared{},
 			Teller: tell, Snapshots: fixed{&inbox.Snapshot{Sources: []*inbox.Source{source}}},
 			Registerer: prometheus.NewRegistry(),
 		})

@@ -26,13 +26,13 @@ import (
 	"github.com/inboxd/inboxd/processor"
 )
 
-// Config configures a Relays. All fields except Queues, Logger, Drain and Leaves are required.
+// Config configures a Relays. All fields except Logger, Drain and Leaves are required.
 type Config struct {
 	Open       func(ctx context.Context, source *inbox.Source) (Store, error) // opens an outbox
 	OpenQueue  func(source *inbox.Source) (queue.Reader, error)
 	Inbox      Inbox
 	States     States
-	Queues     QueueStore // if nil, this instance reads every queue without taking a lease
+	Queues     QueueStore
 	Teller     leader.Teller
 	Snapshots  processor.Snapshots
 	Owner      string // this instance's name, unique among the instances
@@ -72,9 +72,6 @@ type running struct {
 
 // New returns a Relays. Call Run to start it.
 func New(cfg Config) *Relays {
-	if cfg.Queues == nil {
-		cfg.Queues = unshared{}
-	}
 	r := &Relays{
 		cfg: cfg, outboxes: newRelayMetrics(cfg.Registerer), queues: newQueueMetrics(cfg.Registerer),
 		running: make(map[int64]*running),

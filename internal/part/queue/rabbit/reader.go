@@ -290,3 +290,5 @@ func (r *reader) drop() {
 	r.handed = 0
 	r.takeover = takeover{}
 }
+
+var _ queue.Sharing = (*reader)(nil)

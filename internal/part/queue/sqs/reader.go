@@ -70,7 +70,7 @@ func (Driver) Reader(cfg queue.Config) (queue.Reader, error) {
 
 func (r *reader) Balanced() {}
 
-// IsRefusal implements optional.RefusableReader. SQS needs the KMS key only for a poll that finds a message.
+// IsRefusal implements queue.Refusable. SQS needs the KMS key only for a poll that finds a message.
 func (r *reader) IsRefusal(err error) bool { return errors.Is(err, errKMS) }
 
 func (r *reader) Next(ctx context.Context, n int) ([]inbox.QueueMessage, error) {
@@ -210,3 +210,5 @@ func (r *reader) untilClosed(ctx context.Context, limit, grace time.Duration) (c
 	}()
 	return ctx, cancel
 }
+
+var _ queue.Refusable = (*reader)(nil)

@@ -9,17 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Checker is implemented by every Store that Open returns.
-type Checker interface {
-	// Check finds faults that don't make a claim fail, but that cause events to wait forever or be lost.
-	Check(ctx context.Context) error
-}
-
-var (
-	_ Checker = (*pgStore)(nil)
-	_ Checker = (*mysqlStore)(nil)
-)
-
 // noRelayRow is common after only the schema was copied, or after all tables were truncated.
 const noRelayRow = "outbox_relay has no row, so no instance can become the leader and events with an ordering key " +
 	"wait; run INSERT INTO outbox_relay (owner) VALUES ('')"

@@ -31,6 +31,10 @@ type Store interface {
 	Lead(ctx context.Context, owner string, lease time.Duration) (term int64, err error)
 	// Yield releases owner's leader lease.
 	Yield(ctx context.Context, owner string) error
+	// ReadLease returns the leader lease's last owner, its end and the database's time.
+	ReadLease(ctx context.Context) (owner string, expires, now time.Time, err error)
+	// Check finds faults that don't make a claim fail, but that cause events to wait forever or be lost.
+	Check(ctx context.Context) error
 	// OrderedClaimed reports whether any instance has a claim on an ordered task.
 	OrderedClaimed(ctx context.Context) (bool, error)
 	// Sweep deletes up to page tasks that finished more than keep ago, and returns how many it deleted.
