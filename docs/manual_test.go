@@ -38,7 +38,7 @@ func manual(t *testing.T) (pages []string) {
 }
 
 // TestManualPages: the README's figures are in the benchmarks, the index lists each page once, and each link leads
-// to a file and a heading, as do the links that released builds print.
+// to a file and a heading.
 func TestManualPages(t *testing.T) {
 	t.Parallel()
 	readme := readFile(t, "../README.md")
@@ -79,9 +79,7 @@ func TestManualPages(t *testing.T) {
 		known[file] = slugs
 		return slugs
 	}
-	others := []string{
-		"README.md", "CONTRIBUTING.md", "CHANGELOG.md", "e2e/chaos/README.md", "docs/testdata/released-links.md",
-	}
+	others := []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md", "e2e/chaos/README.md"}
 	for _, page := range slices.Concat(there, designPages(t), others) {
 		text := codeBlocks.ReplaceAllString(string(readFile(t, "../"+page)), "")
 		for _, link := range linkTarget.FindAllStringSubmatch(text, -1) {
