@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/feature/affected"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -92,7 +91,7 @@ func (a *applier) noteTwins(ctx context.Context, handlers []*inbox.Handler, prun
 	for _, o := range pruned {
 		isPruned[o] = true
 	}
-	twins := handlerkind.Twins(slices.DeleteFunc(slices.Clone(handlers), func(h *inbox.Handler) bool {
+	twins := inbox.Twins(slices.DeleteFunc(slices.Clone(handlers), func(h *inbox.Handler) bool {
 		return isPruned[object(h.Name)] || !scope(ctx).Handler(h.Name)
 	}))
 	for _, name := range slices.Sorted(maps.Keys(twins)) {

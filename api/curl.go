@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
@@ -124,7 +123,7 @@ func (s *server) GetDeliveryRequest(
 			detail: "The request can't be signed, because the handler and its secret were deleted.",
 		}
 	}
-	if handlerkind.TraitsOf(handlers[i]).SecretURL {
+	if handlers[i].Traits().SecretURL {
 		return nil, conflict("The request can't be shown, because the URL or key of an alert handler is a secret. " +
 			"Retry or replay the delivery to send it again.")
 	}
@@ -154,7 +153,7 @@ func (s *server) GetDeliveryRequest(
 	to := or(request.Params.To, "")
 	if to == "" {
 		to = defaultCurlTarget
-		if u, err := url.Parse(handlers[i].URL); err == nil && handlerkind.Of(handlers[i]) == handlerkind.HTTP {
+		if u, err := url.Parse(handlers[i].URL); err == nil && handlers[i].Kind() == inbox.HandlerHTTP {
 			to += u.EscapedPath()
 		}
 	}

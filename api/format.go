@@ -1,14 +1,13 @@
 package api
 
 import (
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // keepsAlertURL reports whether an entry for an alert handler refers to the stored URL. Only the host is compared,
 // because the file may have been written when less of the URL was masked.
 func keepsAlertURL(wanted, stored *inbox.Handler) bool {
-	return handlerkind.TraitsOf(wanted).SecretURL && stored.SecretURL != "" && inbox.IsMaskedURL(wanted.URL) &&
+	return wanted.Traits().SecretURL && stored.SecretURL != "" && inbox.IsMaskedURL(wanted.URL) &&
 		inbox.MaskAlertURL(wanted.URL) == inbox.MaskAlertURL(stored.URL)
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/audience"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
@@ -15,12 +14,12 @@ func checkKind(h *inbox.Handler) error {
 	if err := checkDependent(h); err != nil {
 		return err
 	}
-	switch kind := handlerkind.Of(h); {
-	case kind == handlerkind.Pull:
+	switch kind := h.Kind(); {
+	case kind == inbox.HandlerPull:
 		return checkPull(h)
 	case h.URL == "":
 		return invalid("url", "is required, unless pull is true")
-	case kind == handlerkind.Alert:
+	case kind == inbox.HandlerAlert:
 		return checkAlert(h)
 	}
 	return nil
@@ -42,7 +41,7 @@ func checkDependent(h *inbox.Handler) error {
 }
 
 func hasTypeRoute(h *inbox.Handler) bool {
-	return handlerkind.Of(h) == handlerkind.HTTP && messagetype.InURL(h.URL)
+	return h.Kind() == inbox.HandlerHTTP && messagetype.InURL(h.URL)
 }
 
 func typeRouteWarnings(ctx context.Context, h *inbox.Handler) []string {

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/core/defaults"
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
@@ -111,7 +110,7 @@ func (s *server) createHandler(
 	if err := checkUnmasked(ctx, "url", h.URL); err != nil {
 		return nil, err
 	}
-	if in.Secrets != nil || !h.Credentials.Empty() || handlerkind.TraitsOf(h).OwnURLRules {
+	if in.Secrets != nil || !h.Credentials.Empty() || h.Traits().OwnURLRules {
 		if err := s.checkHandler(h); err != nil {
 			return nil, err
 		}
@@ -229,7 +228,7 @@ func (s *server) changeHandler(
 			s.cfg.AsProvider.Grant(h, sources, unchanged)
 		}
 		newTarget := in.URL != nil || or(in.Format, "") != ""
-		if (in.Credentials != nil && !h.Credentials.Empty()) || (newTarget && handlerkind.TraitsOf(h).OwnURLRules) {
+		if (in.Credentials != nil && !h.Credentials.Empty()) || (newTarget && h.Traits().OwnURLRules) {
 			if err := s.checkHandler(h); err != nil {
 				return err
 			}
@@ -314,7 +313,7 @@ func (s *server) PingHandler(ctx context.Context, request PingHandlerRequestObje
 	}
 	h.Timeout = min(h.Timeout, pingTimeout)
 	r := s.cfg.Ping(ctx, h)
-	if handlerkind.Of(h) == handlerkind.HTTP && r.Verdict != inbox.VerdictDone && mayBeAppCheck(&r) {
+	if h.Kind() == inbox.HandlerHTTP && r.Verdict != inbox.VerdictDone && mayBeAppCheck(&r) {
 		note += " The app is reachable, but refused the ping. It may refuse real events too, or only " +
 			"pings. For the causes, see the manual: docs/existing-endpoint.md#what-your-app-may-check"
 	}

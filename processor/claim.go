@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -133,7 +132,7 @@ func (p *Processor) wants(
 		state := p.state(h.ID)
 		mode := p.mode(h)
 		state.breaker.passRejected.Store(h.PassRejected)
-		state.breaker.follow(handlerkind.WholeURL(h))
+		state.breaker.follow(h.WholeURL())
 
 		canReceive := !h.Paused && mode.serves(h)
 		if !canReceive {

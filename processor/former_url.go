@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -27,7 +26,7 @@ const rememberFailures = time.Minute
 
 // hasNewURL reports whether a handler's URL has changed. is may be nil, if the handler was deleted.
 func hasNewURL(was, is *inbox.Handler) bool {
-	return is != nil && is != was && handlerkind.WholeURL(is) != handlerkind.WholeURL(was)
+	return is != nil && is != was && is.WholeURL() != was.WholeURL()
 }
 
 // failure is a failed attempt whose result is committed.

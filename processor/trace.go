@@ -12,7 +12,6 @@ import (
 	semconv "go.opentelemetry.io/otel/semconv/v1.44.0"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/spans"
 )
@@ -33,15 +32,15 @@ type attemptSpan struct {
 	end      func(trace.Span, inbox.Result)
 }
 
-var attemptSpans = [handlerkind.Count]attemptSpan{
-	handlerkind.HTTP:     {trace.SpanKindClient, describeRequest, endRequest},
-	handlerkind.Queue:    {trace.SpanKindProducer, describeQueueWrite, endAttempt},
-	handlerkind.Function: {trace.SpanKindConsumer, describeCall, endAttempt},
-	handlerkind.Pull:     {trace.SpanKindProducer, describeHandOut, endAttempt},
-	handlerkind.Alert:    {trace.SpanKindClient, describeRequest, endRequest},
+var attemptSpans = [inbox.HandlerKinds]attemptSpan{
+	inbox.HandlerHTTP:     {trace.SpanKindClient, describeRequest, endRequest},
+	inbox.HandlerQueue:    {trace.SpanKindProducer, describeQueueWrite, endAttempt},
+	inbox.HandlerFunction: {trace.SpanKindConsumer, describeCall, endAttempt},
+	inbox.HandlerPull:     {trace.SpanKindProducer, describeHandOut, endAttempt},
+	inbox.HandlerAlert:    {trace.SpanKindClient, describeRequest, endRequest},
 }
 
-func spanFor(h *inbox.Handler) *attemptSpan { return &attemptSpans[handlerkind.Of(h)] }
+func spanFor(h *inbox.Handler) *attemptSpan { return &attemptSpans[h.Kind()] }
 
 // withReceipt returns a context whose next span is a child of the message's receipt. A message that was stored without
 // tracing has no receipt, and nobody has decided yet whether to sample it.

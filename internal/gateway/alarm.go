@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/core/copyhold"
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/alert"
@@ -105,8 +104,8 @@ func (g *Gateway) alarmHandlers(n inbox.Notice) []*inbox.Handler {
 }
 
 func isOverHTTP(h *inbox.Handler) bool {
-	kind := handlerkind.Of(h)
-	return kind == handlerkind.Alert || kind == handlerkind.HTTP
+	kind := h.Kind()
+	return kind == inbox.HandlerAlert || kind == inbox.HandlerHTTP
 }
 
 // alarmReachedAll implements health.WatcherConfig.Told. The alarm can't reach a queue, a function or a pull handler.

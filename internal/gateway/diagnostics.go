@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/feature/health"
@@ -250,7 +249,7 @@ func (g *Gateway) withTwin(
 	}
 	isHidden := func(h *inbox.Handler) bool { return !within.Handler(h.ID) }
 	visible := slices.DeleteFunc(slices.Clone(g.snapshots.Current().Handlers), isHidden)
-	name := handlerkind.Twins(visible)[handlers[0].Name]
+	name := inbox.Twins(visible)[handlers[0].Name]
 	if name == "" {
 		return handlers, nil
 	}

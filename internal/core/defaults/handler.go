@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -88,7 +87,7 @@ func Handler(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Sour
 	}
 
 	fill(named, settingBodyForm, &h.BodyForm, inbox.BodyFormProvider)
-	fill(named, settingKeepAnswers, &h.KeepAnswers, handlerkind.Of(h) == handlerkind.HTTP)
+	fill(named, settingKeepAnswers, &h.KeepAnswers, h.Kind() == inbox.HandlerHTTP)
 
 	chosen := orderFor(catalog, h, sources, named)
 	namesRetries := named.oneOf(scheduleSettings) || named.Breaker(h)
@@ -146,7 +145,7 @@ func ChangedHandler(h, before *inbox.Handler, named Named) {
 
 // isForAlerts reports whether the handler gets only inboxd's own notices.
 func isForAlerts(h *inbox.Handler) bool {
-	return handlerkind.Of(h) == handlerkind.Alert || slices.Equal(h.Sources, []string{inbox.OwnSource})
+	return h.Kind() == inbox.HandlerAlert || slices.Equal(h.Sources, []string{inbox.OwnSource})
 }
 
 // breakerFor returns the failures that open a new handler's breaker. Without pass_rejected, a rejection would count, so

@@ -3,7 +3,6 @@ package retries
 import (
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -105,8 +104,8 @@ func hasSpacing(h *inbox.Handler) bool {
 	if h == nil || !h.PassRejected {
 		return false
 	}
-	kind := handlerkind.Of(h)
-	return kind != handlerkind.Pull && kind != handlerkind.Function
+	kind := h.Kind()
+	return kind != inbox.HandlerPull && kind != inbox.HandlerFunction
 }
 
 // spacedSince returns how long the lane may have waited for its spacings since a time. A grace period is extended by

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/audience"
@@ -115,7 +114,7 @@ const stillSigned = "They are signed as long as the handler's URL stays the same
 // ByHandler returns the warnings for a changed handler.
 func ByHandler(ctx context.Context, conn pg.Conn, before, after *inbox.Handler) (warnings []string) {
 	var (
-		moved      = !bytes.Equal(handlerkind.Destination(before), handlerkind.Destination(after))
+		moved      = !bytes.Equal(before.Destination(), after.Destination())
 		newSources = !slices.Equal(before.Sources, after.Sources)
 		effects    = effectsOnAll(before, after)
 	)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/audience"
 	"github.com/inboxd/inboxd/internal/lib/resign"
@@ -14,7 +13,7 @@ import (
 
 // Fits reports whether as_provider could be set for the handler: it is called over HTTP with the message's own body.
 func Fits(h *inbox.Handler) bool {
-	return handlerkind.TraitsOf(h).AsProvider && h.Transform == ""
+	return h.Traits().AsProvider && h.Transform == ""
 }
 
 // Check refuses the settings that contradict as_provider.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
@@ -83,7 +82,7 @@ func queueLost(batch *pgx.Batch, h *inbox.Handler, s *inbox.Source) {
 		mac = urlMAC(h, h.Secrets[0])
 	}
 	batch.Queue(noteLost, pgx.StrictNamedArgs{
-		"handler": h.ID, "source": s.ID, "destination": handlerkind.Destination(h), "url_mac": mac,
+		"handler": h.ID, "source": s.ID, "destination": h.Destination(), "url_mac": mac,
 		"gets_secret": slices.Contains(h.Sources, s.Name) && slices.Contains(h.SecretGrants, grantOf(s)),
 	})
 }
@@ -113,7 +112,7 @@ type loss struct {
 func (b *Backlogs) lossOf(ctx context.Context, h *inbox.Handler, c inbox.Claim) (*loss, error) {
 	var l loss
 	err := b.Conn.QueryRow(ctx, readBacklog, pg.Planned, pgx.StrictNamedArgs{
-		"handler": h.ID, "source": c.SourceID, "destination": handlerkind.Destination(h), "id": c.Message,
+		"handler": h.ID, "source": c.SourceID, "destination": h.Destination(), "id": c.Message,
 	}).Scan(&l.getsSecret, &l.began, &l.urlMAC)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil

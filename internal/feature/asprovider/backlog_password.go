@@ -37,7 +37,7 @@ func (l *loss) formerPasswords(h *inbox.Handler, m *inbox.Message) (_ *inbox.Sou
 		". If the app may still have the password or token, add that to the handler's credentials"
 }
 
-// hasSameURL compares the secrets in a handler's URL, which handlerkind.Destination leaves out. They may choose the
+// hasSameURL compares the secrets in a handler's URL, which Handler.Destination leaves out. They may choose the
 // receiver, as at a service that has one path for all its customers.
 func (l *loss) hasSameURL(h *inbox.Handler) bool {
 	matches := func(key inbox.Secret) bool { return hmac.Equal(urlMAC(h, key), l.urlMAC) }

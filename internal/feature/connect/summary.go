@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
@@ -44,17 +43,17 @@ func (s Subscription) Summary(h *inbox.Handler) string {
 }
 
 // arrivals says how an event reaches a handler that lacks as_provider.
-var arrivals = [handlerkind.Count]string{
-	handlerkind.HTTP:     "Your app gets each event with inboxd's signature.",
-	handlerkind.Queue:    "inboxd writes each event to your queue.",
-	handlerkind.Function: "inboxd calls your function with each event.",
-	handlerkind.Pull:     "Your workers fetch each event from inboxd.",
-	handlerkind.Alert:    "inboxd sends each event as an alert.",
+var arrivals = [inbox.HandlerKinds]string{
+	inbox.HandlerHTTP:     "Your app gets each event with inboxd's signature.",
+	inbox.HandlerQueue:    "inboxd writes each event to your queue.",
+	inbox.HandlerFunction: "inboxd calls your function with each event.",
+	inbox.HandlerPull:     "Your workers fetch each event from inboxd.",
+	inbox.HandlerAlert:    "inboxd sends each event as an alert.",
 }
 
 func (s Subscription) form(h *inbox.Handler) []string {
 	if !h.AsProvider {
-		return []string{arrivals[handlerkind.Of(h)]}
+		return []string{arrivals[h.Kind()]}
 	}
 	return s.bySource(func(source string, p *Plan) string {
 		if p == nil {
@@ -115,7 +114,7 @@ func retrySentence(h *inbox.Handler) string {
 
 // exceptions limits the sentences on each event and its retries.
 func exceptions(h *inbox.Handler) (sentences []string) {
-	if len(h.PermanentStatuses) > 0 && handlerkind.Of(h) == handlerkind.HTTP {
+	if len(h.PermanentStatuses) > 0 && h.Kind() == inbox.HandlerHTTP {
 		var statuses []string
 		for _, status := range h.PermanentStatuses {
 			statuses = append(statuses, strconv.Itoa(status))

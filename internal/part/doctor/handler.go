@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -226,7 +225,7 @@ func (v *verdict) handlerSecret(h *inbox.Handler, effect string) {
 		f.addRiskyCommand(needsReader, "inboxd handlers secrets rotate "+h.Name+" --overlap 0s")
 		return
 	}
-	if handlerkind.TraitsOf(h).SecretURL {
+	if h.Traits().SecretURL {
 		enter = strings.Replace(enter, "--to URL", "--to-file FILE", 1)
 	}
 	v.report(severityError, "handler_secret", "The handler "+h.Name+" can't be used, because "+h.SecretFault, effect).

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/units"
@@ -24,20 +23,20 @@ type kindRules struct {
 	failing func(f finding, h *inbox.Handler)
 }
 
-var handlerKinds = [handlerkind.Count]kindRules{
-	handlerkind.HTTP: {stalled: checkReachable, stalledInShort: checkProcessor, behind: pushBehind},
-	handlerkind.Queue: {
+var handlerKinds = [inbox.HandlerKinds]kindRules{
+	inbox.HandlerHTTP: {stalled: checkReachable, stalledInShort: checkProcessor, behind: pushBehind},
+	inbox.HandlerQueue: {
 		stalled: checkReachable, stalledInShort: checkProcessor, behind: pushBehind, failing: queueFailing,
 	},
-	handlerkind.Function: {stalled: checkReachable, stalledInShort: checkProcessor, behind: pushBehind},
-	handlerkind.Pull:     {stalled: checkWorkers, stalledInShort: checkWorkers, behind: pullBehind, workers: true},
-	handlerkind.Alert: {
+	inbox.HandlerFunction: {stalled: checkReachable, stalledInShort: checkProcessor, behind: pushBehind},
+	inbox.HandlerPull:     {stalled: checkWorkers, stalledInShort: checkWorkers, behind: pullBehind, workers: true},
+	inbox.HandlerAlert: {
 		stalled: checkReachable, stalledInShort: checkProcessor, behind: alertBehind,
 		whileFailing: "Nobody gets its alerts. ",
 	},
 }
 
-func rulesFor(h *inbox.Handler) *kindRules { return &handlerKinds[handlerkind.Of(h)] }
+func rulesFor(h *inbox.Handler) *kindRules { return &handlerKinds[h.Kind()] }
 
 const (
 	checkReachable = "Check that the handler is reachable, and that an instance with the role processor is running " +

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -48,7 +47,7 @@ func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 		}
 	}
 	visible := slices.DeleteFunc(slices.Clone(j.Handlers), func(h *inbox.Handler) bool { return !within.Handler(h.ID) })
-	twins := handlerkind.Twins(visible)
+	twins := inbox.Twins(visible)
 	for _, h := range visible {
 		*v = j.begin(inbox.Subject{HandlerID: h.ID}, h.Name)
 		*measured = handlers.of(h)

@@ -11,7 +11,6 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/egress"
@@ -74,7 +73,7 @@ type Config struct {
 // Forwarder makes attempts for handlers of all kinds. It is safe for concurrent use.
 type Forwarder struct {
 	http    *httpTarget
-	targets [handlerkind.Count]target
+	targets [inbox.HandlerKinds]target
 	queues  map[string]*queueTarget // by the scheme of a handler's URL
 }
 
@@ -94,12 +93,12 @@ func New(cfg Config) *Forwarder {
 	}
 
 	overHTTP := newHTTPTarget(cfg)
-	f := &Forwarder{http: overHTTP, queues: make(map[string]*queueTarget), targets: [handlerkind.Count]target{
-		handlerkind.HTTP:     overHTTP,
-		handlerkind.Queue:    overHTTP, // for a scheme without a driver; it reports the URL as invalid
-		handlerkind.Function: &functionTarget{cfg},
-		handlerkind.Pull:     pullTarget{},
-		handlerkind.Alert:    &alertTarget{cfg: cfg, http: overHTTP, cooldowns: make(map[int64]cooldown)},
+	f := &Forwarder{http: overHTTP, queues: make(map[string]*queueTarget), targets: [inbox.HandlerKinds]target{
+		inbox.HandlerHTTP:     overHTTP,
+		inbox.HandlerQueue:    overHTTP, // for a scheme without a driver; it reports the URL as invalid
+		inbox.HandlerFunction: &functionTarget{cfg},
+		inbox.HandlerPull:     pullTarget{},
+		inbox.HandlerAlert:    &alertTarget{cfg: cfg, http: overHTTP, cooldowns: make(map[int64]cooldown)},
 	}}
 
 	for scheme, driver := range cfg.Queues {
@@ -112,7 +111,7 @@ func New(cfg Config) *Forwarder {
 
 // target returns the target for the handler's kind.
 func (f *Forwarder) target(h *inbox.Handler) target {
-	t := f.targets[handlerkind.Of(h)]
+	t := f.targets[h.Kind()]
 	if t == f.http { // Config.Queues may have drivers for any scheme, not only for inbox.QueueSchemes
 		scheme, _, _ := strings.Cut(h.URL, ":")
 		if queues, ok := f.queues[scheme]; ok {

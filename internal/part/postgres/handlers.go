@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/internal/core/delivery"
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -114,10 +113,10 @@ func (db *DB) ChangeHandler(
 ) (*inbox.Handler, error) {
 	var formerURL string
 	h, err := db.changeHandler(ctx, by, inbox.HandlerChange, name, func(h *inbox.Handler, _ time.Time) error {
-		formerURL = handlerkind.WholeURL(h)
+		formerURL = h.WholeURL()
 		return edit(h)
 	})
-	if err != nil || handlerkind.WholeURL(h) == formerURL {
+	if err != nil || h.WholeURL() == formerURL {
 		return h, err
 	}
 

@@ -1,17 +1,15 @@
-package handlerkind
+package inbox
 
 import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"strings"
-
-	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Destination returns a hash of where a handler's requests go, and for which URL they are signed. The passwords and
 // tokens in the URL are left out, so that they can be replaced.
-func Destination(h *inbox.Handler) []byte {
+func (h *Handler) Destination() []byte {
 	host := ""
 	if h.Credentials != nil {
 		for _, header := range h.Credentials.Headers {
@@ -20,19 +18,19 @@ func Destination(h *inbox.Handler) []byte {
 			}
 		}
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", inbox.MaskURL(WholeURL(h), nil), host, h.SignedURL))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", MaskURL(h.WholeURL(), nil), host, h.SignedURL))
 	return sum[:]
 }
 
 // WholeURL returns a handler's URL with its secrets. It must not be shown.
-func WholeURL(h *inbox.Handler) string { return cmp.Or(h.SecretURL.Reveal(), h.URL) }
+func (h *Handler) WholeURL() string { return cmp.Or(h.SecretURL.Reveal(), h.URL) }
 
 // Twins finds the handlers that send the same messages to the same URL, as after a handler was renamed in a file. It
 // maps each such handler's name to that of another. A paused handler has no twin.
-func Twins(handlers []*inbox.Handler) map[string]string {
-	byURL := make(map[string][]*inbox.Handler)
+func Twins(handlers []*Handler) map[string]string {
+	byURL := make(map[string][]*Handler)
 	for _, h := range handlers {
-		if url := WholeURL(h); url != "" && !h.Paused {
+		if url := h.WholeURL(); url != "" && !h.Paused {
 			byURL[url] = append(byURL[url], h)
 		}
 	}
@@ -45,29 +43,29 @@ func Twins(handlers []*inbox.Handler) map[string]string {
 	return twins
 }
 
-// subscription is one source and one type of a handler, with the settings that can tell its messages from another's.
-type subscription struct {
+// twinSubscription is one source and one type of a handler, with the settings that can tell its messages from another's.
+type twinSubscription struct {
 	source, messageType, expression, transform string
 	incidents                                  bool
 }
 
 // findTwins uses an index, because thousands of handlers may share a URL.
-func findTwins(handlers []*inbox.Handler, twins map[string]string) {
-	each := func(do func(*inbox.Handler, subscription)) {
+func findTwins(handlers []*Handler, twins map[string]string) {
+	each := func(do func(*Handler, twinSubscription)) {
 		for _, h := range handlers {
 			for _, source := range h.Sources {
 				for _, messageType := range h.MessageTypes {
-					do(h, subscription{source, messageType, h.Expression, h.Transform, h.Incidents})
+					do(h, twinSubscription{source, messageType, h.Expression, h.Transform, h.Incidents})
 				}
 			}
 		}
 	}
-	first := make(map[subscription]*inbox.Handler, len(handlers))
-	each(func(h *inbox.Handler, s subscription) { first[s] = cmp.Or(first[s], h) })
-	each(func(h *inbox.Handler, s subscription) {
+	first := make(map[twinSubscription]*Handler, len(handlers))
+	each(func(h *Handler, s twinSubscription) { first[s] = cmp.Or(first[s], h) })
+	each(func(h *Handler, s twinSubscription) {
 		sources := []string{s.source, "*"}
 		types := []string{s.messageType, "*"}
-		if s.source == inbox.OwnSource { // it matches only by name
+		if s.source == OwnSource { // it matches only by name
 			sources = sources[:1]
 		}
 		for _, s.source = range sources {

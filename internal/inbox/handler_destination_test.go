@@ -1,10 +1,9 @@
-package handlerkind_test
+package inbox_test
 
 import (
 	"bytes"
 	"testing"
 
-	"github.com/inboxd/inboxd/internal/core/handlerkind"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -42,10 +41,10 @@ func TestDestinationAndTwins(t *testing.T) {
 		a := newApp("a")
 		b := newApp("b")
 		test.change(b)
-		if same := bytes.Equal(handlerkind.Destination(a), handlerkind.Destination(b)); same != test.sameURL {
+		if same := bytes.Equal(a.Destination(), b.Destination()); same != test.sameURL {
 			t.Errorf("after a change of %s, the destination is the same = %t, want %t", name, same, test.sameURL)
 		}
-		twins := handlerkind.Twins([]*inbox.Handler{a, b})
+		twins := inbox.Twins([]*inbox.Handler{a, b})
 		if isTwin := twins["a"] == "b" && twins["b"] == "a"; isTwin != test.isTwin || (!isTwin && len(twins) > 0) {
 			t.Errorf("after a change of %s, Twins = %v, want twins = %t", name, twins, test.isTwin)
 		}
