@@ -15,13 +15,13 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/lookup"
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
 	"github.com/inboxd/inboxd/internal/feature/quarantine"
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
-	"github.com/inboxd/inboxd/internal/part/archive"
 	"github.com/inboxd/inboxd/internal/part/forward"
 	"github.com/inboxd/inboxd/internal/part/leader"
 	"github.com/inboxd/inboxd/internal/part/postgres"
@@ -252,22 +252,22 @@ func (g *Gateway) openLeader(context.Context) error {
 	if err != nil {
 		return err
 	}
-	var archiver leader.Archiver
+	var archiver retention.Archiver
 	if store != nil {
-		archiver = &archive.Exporter{Store: db, Archive: store}
+		archiver = &retention.Exporter{Store: db, Archive: store}
 	}
-	retention := leader.NewRetention(leader.RetentionConfig{
+	remover := retention.NewRunner(retention.Config{
 		Store: db, Archiver: archiver, Leading: g.whileActive(lead.Leading), Registerer: g.registry, Logger: log,
 		AuditDays: settings.AuditDays, JobDays: settings.JobDays,
 	})
-	vacuum := leader.NewVacuum(leader.VacuumConfig{
-		Store: db, Teller: g.db, Leading: lead.Leading, Registerer: g.registry, Logger: log,
+	vacuum := retention.NewVacuum(retention.VacuumConfig{
+		Store: db, Tell: g.db.Tell, Leading: lead.Leading, Registerer: g.registry, Logger: log,
 	})
 	monitor := leader.NewMonitor(leader.MonitorConfig{
 		Store: watched, Snapshots: g.snapshots, Assess: g.openWatcher(), Leading: g.whileActive(lead.Leading),
 		Registerer: g.registry, Logger: log,
 	})
-	g.components = append(g.components, lead.Run, monitor.Run, runner.Run, erasures.Run, retention.Run, vacuum.Run)
+	g.components = append(g.components, lead.Run, monitor.Run, runner.Run, erasures.Run, remover.Run, vacuum.Run)
 	upkeep := &tenants.Upkeep{
 		DB: tenants.NewDB(db.Pool()), Snapshot: g.snapshots.Current, Leading: lead.Leading, Ready: g.wakeProcessors,
 		Logger: log,

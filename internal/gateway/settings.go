@@ -18,6 +18,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
@@ -25,7 +26,6 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/poolshare"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/lib/webhookid"
-	"github.com/inboxd/inboxd/internal/part/archive"
 	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/saved"
@@ -42,11 +42,11 @@ type ArchiveSettings struct {
 }
 
 // OpenArchive opens the archive. It returns nil if none is configured.
-func (f *ArchiveSettings) OpenArchive() (*archive.Archive, error) {
+func (f *ArchiveSettings) OpenArchive() (*retention.Archive, error) {
 	if f.Archive == "" {
 		return nil, nil
 	}
-	a, err := archive.Open(f.Archive)
+	a, err := retention.OpenArchive(f.Archive)
 	if err != nil {
 		return nil, fmt.Errorf("--archive: %w", err)
 	}

@@ -15,10 +15,10 @@ import (
 
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/messages"
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
-	"github.com/inboxd/inboxd/internal/part/archive"
 	"github.com/inboxd/inboxd/internal/part/postgres"
 )
 
@@ -31,7 +31,7 @@ type ArchiveCommand struct {
 }
 
 // openArchive opens the archive. It is an error if none is configured.
-func openArchive(settings *gateway.ArchiveSettings) (*archive.Archive, error) {
+func openArchive(settings *gateway.ArchiveSettings) (*retention.Archive, error) {
 	a, err := settings.OpenArchive()
 	if err == nil && a == nil {
 		err = errors.New("no archive is configured: set --archive or INBOXD_ARCHIVE to the value that inboxd serve uses")
@@ -56,7 +56,7 @@ func (cmd *archiveList) Run(ctx context.Context, c *cli.IO) error {
 		return err
 	}
 	if cmd.JSON {
-		document := map[string]any{"items": append([]archive.Manifest{}, list...)}
+		document := map[string]any{"items": append([]retention.Manifest{}, list...)}
 		return json.NewEncoder(jsontext.Escaping(c.Out)).Encode(document)
 	}
 	table := tabwriter.NewWriter(c.Out, 0, 0, 2, ' ', 0)
@@ -105,7 +105,7 @@ func (cmd *archiveSelection) restore(ctx context.Context, out io.Writer, db *pos
 		return nil, err
 	}
 	var (
-		batch    []*inbox.ArchivedMessage
+		batch    []*retention.ArchivedMessage
 		size     int
 		restored int
 	)
@@ -122,7 +122,7 @@ func (cmd *archiveSelection) restore(ctx context.Context, out io.Writer, db *pos
 		if cmd.Source != "" && list[i].Sources[cmd.Source] == 0 {
 			continue
 		}
-		err := store.Read(ctx, &list[i], func(m *inbox.ArchivedMessage) error {
+		err := store.Read(ctx, &list[i], func(m *retention.ArchivedMessage) error {
 			id, ok, err := cmd.selects(m)
 			if err != nil || !ok {
 				return err
@@ -158,7 +158,7 @@ func (cmd *archiveSelection) restore(ctx context.Context, out io.Writer, db *pos
 	return chosen, err
 }
 
-func (cmd *archiveSelection) selects(m *inbox.ArchivedMessage) (id int64, ok bool, err error) {
+func (cmd *archiveSelection) selects(m *retention.ArchivedMessage) (id int64, ok bool, err error) {
 	var row struct {
 		ID        int64  `json:"id"`
 		MessageID string `json:"message_id"`

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
@@ -99,11 +100,11 @@ func TestLateArrivals(t *testing.T) {
 		t.Errorf("after it was held: %+v", got)
 	}
 
-	if n := f.MustSweep(t, inbox.SweptLate, 30); n != 0 {
+	if n := f.MustSweep(t, retention.SweptLate, 30); n != 0 {
 		t.Errorf("%d keys are forgotten, want none", n)
 	}
 	f.Exec(t, `UPDATE last_delivered SET day = day - 31`)
-	if n := f.MustSweep(t, inbox.SweptLate, 30); n != 1 {
+	if n := f.MustSweep(t, retention.SweptLate, 30); n != 1 {
 		t.Errorf("%d keys are forgotten, want one", n)
 	}
 	f.CheckClean(t)

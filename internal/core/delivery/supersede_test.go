@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
@@ -214,7 +215,7 @@ func TestAcceptedStateEndsWithItsMessage(t *testing.T) {
 	f.MustRecord(t, storetest.DoneAll(f.MustClaim(t, 1))...)
 	f.Age(t, 100)
 	for _, want := range []int64{0, 1} {
-		if n := f.MustSweep(t, inbox.SweptStates, 1); n != want {
+		if n := f.MustSweep(t, retention.SweptStates, 1); n != want {
 			t.Errorf("the sweep deleted %d states, want %d", n, want)
 		}
 		f.Retain(t)

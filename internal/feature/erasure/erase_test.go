@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
@@ -492,7 +493,7 @@ func TestErasedIsNotRestored(t *testing.T) {
 		t.Errorf("exported %d messages before the erasure and %d after it, want 2 and 1", len(archived), len(again))
 	}
 	f.Retain(t)
-	if keys := f.MustSweep(t, inbox.SweptKeys, 0); keys != 2 || f.MessageIDs(t) != "" {
+	if keys := f.MustSweep(t, retention.SweptKeys, 0); keys != 2 || f.MessageIDs(t) != "" {
 		t.Fatalf("retention removed %d keys and left the messages %q", keys, f.MessageIDs(t))
 	}
 	if _, err := f.Restore(t.Context(), archived, time.Hour); err != nil || f.MessageIDs(t) != "kept" {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/feature/lookup"
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 	"github.com/inboxd/inboxd/providers"
@@ -210,7 +211,7 @@ func TestValuesExpireAndReturnFromTheArchive(t *testing.T) {
 	f.Age(t, 40)
 	_, archived := f.ExportOldestDay(t)
 	f.Retain(t)
-	f.MustSweep(t, inbox.SweptLookup, 1)
+	f.MustSweep(t, retention.SweptLookup, 1)
 	f.wantValues(t, "2")
 
 	if _, err := f.Restore(t.Context(), archived, time.Hour); err != nil {

@@ -1,209 +1,112 @@
 package retention
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
-	"github.com/inboxd/inboxd/internal/core/pg"
-	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/blob"
 )
 
-// exportPage is the number of messages per query. It is small, so that no query holds a snapshot for long.
-const exportPage = 200
+// Archive is a storage location for exports. It is safe for concurrent use.
+//
+// Each day is exported as one or more zstd-compressed files with one JSON message per line:
+// days/2026-01-31/{hash}.ndjson.zst. A manifest in manifests/ lists the files of one export with their SHA-256. A file
+// that no manifest lists is left over from an interrupted export, and is ignored. File names are content hashes, so
+// repeating an export overwrites the same files.
+type Archive struct {
+	store     blob.Store
+	partBytes int // the size at which a file is full
+}
 
-// exportDay reads messages with their outcomes, except erased ones. Any new column of inbox_message must be added here.
-// Handlers' answers are not archived.
-const exportDay = `
-SELECT m.id, s.name, u.unfinished, to_jsonb(r),
-       CASE WHEN NOT u.unfinished THEN m.headers END, CASE WHEN NOT u.unfinished THEN m.body END,
-       coalesce((SELECT jsonb_agg(to_jsonb(o) - 'response_body' ORDER BY o.finished_at) FROM outcome AS o
-                 WHERE o.id = m.id AND o.finished_at >= @since), '[]')
-FROM %s AS m
-JOIN source AS s ON s.id = m.source_id
-CROSS JOIN LATERAL (
-    SELECT EXISTS (SELECT FROM delivery AS d WHERE d.id = m.id OFFSET 0)
-        OR EXISTS (SELECT FROM ` + keptMessages + ` AS k WHERE k.id = m.id OFFSET 0) AS unfinished
-) AS u
-CROSS JOIN LATERAL (
-    SELECT m.id, m.received_at, m.source_id, m.message_id, m.message_type, m.event_time, m.biz_key,
-           m.biz_scope, m.ordering_key, m.tenant, m.content_type
-) AS r
-WHERE m.id > @after AND (@sources::bigint[] IS NULL OR m.source_id = ANY (@sources))
-  AND NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = m.id)
-ORDER BY m.id LIMIT @page`
-
-// ExportDay calls each for the next finished messages of an expired day with ids greater than after, until each
-// returns false. It returns the id to continue after, which is 0 at the end, and the ids of the unfinished messages
-// that it skipped.
-func (db *DB) ExportDay(
-	ctx context.Context, day *inbox.ExpiredDay, after int64, each func(*inbox.ArchivedMessage) (more bool, err error),
-) (next int64, unfinished []int64, err error) {
-	args := pgx.StrictNamedArgs{
-		"after": after, "page": exportPage, "since": day.Day.Add(-pg.LedgerSlack), "sources": day.Sources,
-	}
-	if day.Whole {
-		args["sources"] = nil
-	}
-	rows, err := db.pool.Query(ctx, fmt.Sprintf(exportDay, quoteName(day.Partition)), pg.Planned, args)
+// OpenArchive returns the archive at a URL, without accessing it. The URL is file:///folder or s3://bucket/prefix. An S3 URL
+// can have the parameters region, endpoint and addressing. endpoint is the http or https URL of a service other than
+// AWS, and addressing=host puts the bucket's name into its host name. S3 credentials come from the environment
+// (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY), the AWS credentials file or the machine's IAM role.
+func OpenArchive(text string) (*Archive, error) {
+	store, err := blob.Open(text)
 	if err != nil {
-		return 0, nil, fmt.Errorf("export %s: %w", day.Partition, pg.MapError(err))
+		return nil, err
 	}
-	defer rows.Close()
-	read, more := 0, true
-	for more && rows.Next() {
-		var (
-			m    inbox.ArchivedMessage
-			live bool
-		)
-		if err := rows.Scan(&next, &m.Source, &live, &m.Row, &m.Headers, &m.Body, &m.Outcomes); err != nil {
-			return 0, nil, fmt.Errorf("export %s: %w", day.Partition, pg.MapError(err))
-		}
-		read++
-		if live {
-			unfinished = append(unfinished, next)
-		} else if more, err = each(&m); err != nil {
-			return 0, nil, err
-		}
-	}
-	rows.Close()
-	if err := rows.Err(); err != nil {
-		return 0, nil, fmt.Errorf("export %s: %w", day.Partition, pg.MapError(err))
-	}
-	if more && read < exportPage {
-		next = 0
-	}
-	return next, unfinished, nil
+	return NewArchive(store, partBytes), nil
+}
+
+// NewArchive returns the archive in a store. A file is full at partBytes.
+func NewArchive(store blob.Store, partBytes int) *Archive {
+	return &Archive{store: store, partBytes: partBytes}
+}
+
+// Manifest describes one export of a day.
+type Manifest struct {
+	Format   int            `json:"format"` // 1
+	Day      string         `json:"day"`    // the day of receipt in UTC, such as 2026-01-31
+	MadeAt   time.Time      `json:"made_at"`
+	Messages int            `json:"messages"`
+	Sources  map[string]int `json:"sources"` // the number of messages per source
+	Files    []File         `json:"files"`
+}
+
+// File describes one file of an export.
+type File struct {
+	Name     string `json:"name"`
+	Messages int    `json:"messages"`
+	Bytes    int64  `json:"bytes"`
+	SHA256   string `json:"sha256"` // of the compressed file
 }
 
 const (
-	// archivedRows converts the archived messages in the arguments to rows. It omits those that were erased.
-	archivedRows = `
-WITH archived AS (
-    SELECT r.*, a.source, a.outcomes, a.query_hash
-    FROM unnest(@rows::jsonb[], @headers::bytea[], @bodies::bytea[], @sources::text[], @outcomes::jsonb[],
-                @query_hashes::bytea[]) AS a (row, headers, body, source, outcomes, query_hash)
-    CROSS JOIN LATERAL jsonb_populate_record(NULL::inbox_message,
-                                             a.row || jsonb_build_object('headers', a.headers, 'body', a.body)) AS r
-    WHERE NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = r.id)
-)`
-
-	// foreignRow finds a message that was archived from another database, where the ids have different meanings.
-	foreignRow = archivedRows + `
-SELECT a.source FROM archived AS a
-WHERE NOT EXISTS (SELECT FROM source AS s WHERE (s.id, s.name) = (a.source_id, a.source)) LIMIT 1`
-
-	restoreDays = archivedRows + `, day AS (
-    SELECT DISTINCT 'inbox_message' AS parent, (received_at AT TIME ZONE 'UTC')::date AS day, source_id FROM archived
-    UNION
-    SELECT DISTINCT 'outcome', ((o ->> 'finished_at')::timestamptz AT TIME ZONE 'UTC')::date, source_id
-    FROM archived CROSS JOIN LATERAL jsonb_array_elements(outcomes) AS o
-), made AS MATERIALIZED (
-    SELECT make_partition(parent, day) FROM (SELECT DISTINCT parent, day FROM day ORDER BY parent, day) AS d
-)
-INSERT INTO partition_expiry (partition, source_id, again_at)
-SELECT parent || to_char(day, '_YYYYMMDD'), source_id, now() + @keep::interval
-FROM day, (SELECT count(*) FROM made) AS m
-ORDER BY 1, 2
-ON CONFLICT (partition, source_id) DO UPDATE SET again_at = excluded.again_at`
-
-	// restoreKeys leaves the hash of a missing query unknown, because an earlier release may have stored the message.
-	restoreKeys = archivedRows + `, key AS (
-    INSERT INTO inbox_key (source_id, message_id, id, received_at, body_hash, query_hash)
-    SELECT source_id, message_id, id, received_at, substring(sha256(body) FOR 16), nullif(query_hash, '')
-    FROM archived ORDER BY source_id, message_id
-    ON CONFLICT DO NOTHING
-)
-SELECT`
-
-	// keepsBizKey is true for an archived message that was delivered or superseded.
-	keepsBizKey = `jsonb_path_exists(outcomes, '$[*] ? (@.result == "DONE" || @.superseded_by > 0)')`
-
-	// restoreBizKeys restores the business keys of such messages, unless another message now has the key.
-	restoreBizKeys = archivedRows + `
-INSERT INTO inbox_biz_key (scope, message_type, biz_key, id, received_at)
-SELECT coalesce(biz_scope, source_id::text), message_type, biz_key, id, received_at FROM archived AS a
-WHERE biz_key IS NOT NULL AND ` + keepsBizKey + `
-  AND NOT EXISTS (SELECT FROM inbox_biz_key AS b WHERE b.id = a.id)
-ORDER BY 1, 2, 3
-ON CONFLICT DO NOTHING`
-
-	// restoreRows skips messages that already exist, and messages that were received again after their key expired.
-	// The archive has no values of lookup keys, so the leader indexes the messages again.
-	restoreRows = archivedRows + `, wanted AS MATERIALIZED (
-    SELECT a.* FROM archived AS a
-    JOIN inbox_key AS k ON (k.source_id, k.message_id, k.id) = (a.source_id, a.message_id, a.id)
-    WHERE NOT EXISTS (SELECT FROM inbox_message AS m WHERE m.id = a.id AND m.received_at = a.received_at)
-      AND (biz_key IS NULL OR NOT ` + keepsBizKey + `
-           OR EXISTS (SELECT FROM inbox_biz_key AS b WHERE b.id = a.id))
-), message AS (
-    INSERT INTO inbox_message (id, received_at, source_id, message_id, message_type, event_time, biz_key,
-                               biz_scope, ordering_key, tenant, content_type, headers, body)
-    SELECT id, received_at, source_id, message_id, message_type, event_time, biz_key,
-           biz_scope, ordering_key, tenant, content_type, headers, body
-    FROM wanted
-), ledger AS (
-    INSERT INTO outcome
-    SELECT o.* FROM wanted AS w CROSS JOIN LATERAL jsonb_populate_recordset(NULL::outcome, w.outcomes) AS o
-    WHERE NOT EXISTS (SELECT FROM outcome AS h
-                      WHERE h.id = o.id AND h.handler_id IS NOT DISTINCT FROM o.handler_id
-                        AND h.replay_no = o.replay_no)
-), indexing AS MATERIALIZED (
-    SELECT start_lookup_indexing(source_id, min(id), max(id) + 1) FROM wanted
-    WHERE source_id IN (SELECT id FROM source WHERE lookup_keys <> '{}' OR indexed_sheet_keys <> '{}')
-    GROUP BY source_id ORDER BY source_id
-)
-SELECT id FROM wanted, (SELECT count(*) FROM indexing) AS i ORDER BY id`
+	format          = 1
+	manifests       = "manifests/"
+	days            = "days/"
+	extension       = ".ndjson.zst"
+	maxManifestSize = 16 << 20
 )
 
-// Restore inserts archived messages and their outcomes, and keeps them for at least keep. It returns the ids of the
-// messages that it inserted. It skips messages that already exist, that were erased, or that were received again after
-// their key expired. It returns ErrConflict if the archive comes from another database.
-func (db *DB) Restore(
-	ctx context.Context, messages []*inbox.ArchivedMessage, keep time.Duration,
-) (restored []int64, err error) {
-	args := pgx.StrictNamedArgs{
-		"rows":     pg.Column(messages, func(m **inbox.ArchivedMessage) json.RawMessage { return (*m).Row }),
-		"headers":  pg.Column(messages, func(m **inbox.ArchivedMessage) []byte { return pg.OrEmpty((*m).Headers) }),
-		"bodies":   pg.Column(messages, func(m **inbox.ArchivedMessage) []byte { return pg.OrEmpty((*m).Body) }),
-		"sources":  pg.Column(messages, func(m **inbox.ArchivedMessage) string { return (*m).Source }),
-		"outcomes": pg.Column(messages, func(m **inbox.ArchivedMessage) json.RawMessage { return (*m).Outcomes }),
-		"query_hashes": pg.Column(messages, func(m **inbox.ArchivedMessage) []byte {
-			return inbox.Headers((*m).Headers).QueryHash()
-		}),
+// Manifests returns the manifests of a day, or of all days if day is "", oldest day first.
+func (a *Archive) Manifests(ctx context.Context, day string) ([]Manifest, error) {
+	var list []Manifest
+	for name, err := range a.store.List(ctx, manifests) {
+		if err != nil {
+			return nil, fmt.Errorf("list the archive: %w", err)
+		}
+		if !strings.HasPrefix(name, manifests+day) || !strings.HasSuffix(name, ".json") {
+			continue
+		}
+		content, err := a.store.Get(ctx, name, maxManifestSize)
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", name, err)
+		}
+		var m Manifest
+		if err := json.Unmarshal(content, &m); err != nil {
+			return nil, fmt.Errorf("read %s: not a valid manifest: %w", name, err)
+		}
+		if m.Format != format {
+			return nil, fmt.Errorf("read %s: a newer release of inboxd wrote it in format %d; upgrade inboxd to read it",
+				name, m.Format)
+		}
+		list = append(list, m)
 	}
-	var foreign string
-	err = db.pool.QueryRow(ctx, foreignRow, pg.Planned, args).Scan(&foreign)
-	if err == nil {
-		return nil, &inbox.ConflictError{Detail: fmt.Sprintf("The archive's source %q doesn't match any source of this "+
-			"database.", foreign)}
-	}
-	if !errors.Is(err, pgx.ErrNoRows) {
-		return nil, fmt.Errorf("restore %d messages: %w", len(messages), pg.MapError(err))
-	}
-	err = db.pool.Persist(ctx, func(conn pg.Session) error {
-		return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
-			args["keep"] = keep
-			if _, err := tx.Exec(ctx, restoreDays, pg.Planned, args); err != nil {
-				return err
-			}
-			delete(args, "keep")
-			for _, statement := range []string{restoreKeys, restoreBizKeys} {
-				if _, err := tx.Exec(ctx, statement, pg.Planned, args); err != nil {
-					return err
-				}
-			}
-			rows, _ := tx.Query(ctx, restoreRows, pg.Planned, args)
-			restored, err = pgx.CollectRows(rows, pgx.RowTo[int64])
-			return err
-		})
-	})
+	return list, nil
+}
+
+func (a *Archive) putManifest(ctx context.Context, m *Manifest) error {
+	content, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
-		return nil, fmt.Errorf("restore %d messages: %w", len(messages), err)
+		return err
 	}
-	return restored, nil
+	var sums bytes.Buffer
+	for _, f := range m.Files {
+		sums.WriteString(f.SHA256)
+	}
+	return a.store.Put(ctx, manifests+m.Day+"-"+shortSum(sums.Bytes())+".json", content)
+}
+
+func shortSum(content []byte) string {
+	sum := sha256.Sum256(content)
+	return hex.EncodeToString(sum[:8])
 }

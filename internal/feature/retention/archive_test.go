@@ -1,146 +1,177 @@
 package retention_test
 
 import (
+	"context"
+	"encoding/json"
 	"errors"
-	"slices"
+	"fmt"
+	"math/rand/v2"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/testing/storetest"
+	"github.com/johannesboyne/gofakes3"
+	"github.com/johannesboyne/gofakes3/backend/s3mem"
+
+	"github.com/inboxd/inboxd/internal/feature/retention"
 )
 
-// rows returns all messages that have ended, and their outcomes, with every column.
-func (f *fixture) rows(t *testing.T) (text string) {
-	t.Helper()
-	if err := f.Pool.QueryRow(t.Context(), `
-SELECT jsonb_pretty(jsonb_agg(to_jsonb(m) || jsonb_build_object('outcomes', (
-    SELECT jsonb_agg(to_jsonb(o) ORDER BY handler_id) FROM outcome AS o WHERE o.id = m.id)) ORDER BY id))
-FROM inbox_message AS m WHERE NOT EXISTS (SELECT FROM delivery AS d WHERE d.id = m.id)`).Scan(&text); err != nil {
+// fakeStore is a day of messages in memory.
+type fakeStore struct {
+	messages []*retention.ArchivedMessage // numbered from 1
+	err      error
+}
+
+func (f *fakeStore) ExportDay(
+	_ context.Context, _ *retention.ExpiredDay, after int64, each func(*retention.ArchivedMessage) (bool, error),
+) (next int64, unfinished []int64, err error) {
+	for i, m := range f.messages[after:min(int(after)+7, len(f.messages))] {
+		next = after + int64(i) + 1
+		if m == nil {
+			unfinished = append(unfinished, next)
+			continue
+		}
+		if more, err := each(m); err != nil || !more {
+			return next, unfinished, err
+		}
+	}
+	if next == int64(len(f.messages)) {
+		next = 0
+	}
+	return next, unfinished, f.err
+}
+
+// bodies contain bytes that JSON encoding could alter.
+func bodies() [][]byte {
+	list := [][]byte{
+		nil, []byte("{}"), []byte("{\"a\": \"\\u00e9\u00e9\u2028<&>\\/\"}\r\n\t\x00"),
+		{0xff, 0xfe, 0x00},
+		[]byte("\ufffd"), []byte("a\xffb"), []byte("\ufeff{}"),
+	}
+	noise := make([]byte, 9<<20) // incompressible, so it fills a file
+	source := rand.NewChaCha8([32]byte{})
+	_, _ = source.Read(noise)
+	return append(list, noise, noise[1:], []byte("the last"))
+}
+
+func places(t *testing.T) map[string]string {
+	server := httptest.NewServer(gofakes3.New(s3mem.New(), gofakes3.WithAutoBucket(true)).Server())
+	t.Cleanup(server.Close)
+	return map[string]string{
+		"folder": "file://" + filepath.ToSlash(t.TempDir()),
+		"s3":     "s3://webhooks/some/prefix?region=eu-central-1&endpoint=" + url.QueryEscape(server.URL),
+	}
+}
+
+// TestExportAndRead checks that messages are read back byte for byte, from a folder and from S3-compatible storage.
+func TestExportAndRead(t *testing.T) {
+	t.Setenv("AWS_ACCESS_KEY_ID", "key")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
+	store := &fakeStore{messages: []*retention.ArchivedMessage{nil}}
+	for i, body := range bodies() {
+		store.messages = append(store.messages, &retention.ArchivedMessage{
+			Source: []string{"shop", "erp"}[i%2], Row: json.RawMessage(fmt.Sprintf(`{"id":%d}`, i)),
+			Outcomes: json.RawMessage(`[{"result":"DONE"}]`), Headers: []byte("X-Id: \xe9\r\n"), Body: body,
+		})
+	}
+	day := &retention.ExpiredDay{
+		Partition: "inbox_message_20260131", Day: time.Date(2026, 1, 31, 0, 0, 0, 0, time.UTC), Whole: true,
+	}
+	for name, place := range places(t) {
+		t.Run(name, func(t *testing.T) {
+			a, err := retention.OpenArchive(place)
+			if err != nil {
+				t.Fatal(err)
+			}
+			exporter := &retention.Exporter{Store: store, Archive: a}
+			store.err = errors.New("the database is away")
+			if _, _, err := exporter.Export(t.Context(), day); !errors.Is(err, store.err) {
+				t.Errorf("Export = %v, want %v", err, store.err)
+			}
+			store.err = nil
+			if list, err := a.Manifests(t.Context(), ""); err != nil || len(list) != 0 {
+				t.Errorf("an export that was interrupted counts: %+v, %v", list, err)
+			}
+			for range 2 { // the second export simulates a retry after a crash
+				n, unfinished, err := exporter.Export(t.Context(), day)
+				if err != nil || n != len(store.messages)-1 || !reflect.DeepEqual(unfinished, []int64{1}) {
+					t.Fatalf("Export = %d, %v, %v", n, unfinished, err)
+				}
+			}
+			list, err := a.Manifests(t.Context(), "2026-01-31")
+			if err != nil || len(list) != 1 || len(list[0].Files) < 2 || list[0].Sources["shop"] != 5 ||
+				list[0].Messages != len(store.messages)-1 {
+				t.Fatalf("Manifests = %+v, %v; want one with several files", list, err)
+			}
+			var got []*retention.ArchivedMessage
+			if err := a.Read(t.Context(), &list[0],
+				func(m *retention.ArchivedMessage) error { got = append(got, m); return nil }); err != nil {
+				t.Fatal(err)
+			}
+			for i, m := range got {
+				if !reflect.DeepEqual(m, store.messages[i+1]) {
+					t.Errorf("message %d has changed: its body had %d bytes and has %d", i, len(store.messages[i+1].Body), len(m.Body))
+				}
+			}
+			if len(got) != len(store.messages)-1 {
+				t.Errorf("%d messages came back, want %d", len(got), len(store.messages)-1)
+			}
+			if other, err := a.Manifests(t.Context(), "2026-02"); err != nil || len(other) != 0 {
+				t.Errorf("February has %+v, %v", other, err)
+			}
+		})
+	}
+}
+
+// TestReadRefusesDamagedFile checks that a damaged file is refused.
+func TestReadRefusesDamagedFile(t *testing.T) {
+	t.Parallel()
+	folder := t.TempDir()
+	a, err := retention.OpenArchive("file://" + filepath.ToSlash(folder))
+	if err != nil {
 		t.Fatal(err)
 	}
-	return text
+	store := &fakeStore{
+		messages: []*retention.ArchivedMessage{{Source: "shop", Row: json.RawMessage(`{}`), Outcomes: json.RawMessage(`[]`)}},
+	}
+	if _, _, err := (&retention.Exporter{Store: store, Archive: a}).Export(t.Context(), &retention.ExpiredDay{}); err != nil {
+		t.Fatal(err)
+	}
+	list, err := a.Manifests(t.Context(), "")
+	if err != nil || len(list) != 1 {
+		t.Fatalf("Manifests = %+v, %v", list, err)
+	}
+	name := filepath.Join(folder, list[0].Files[0].Name)
+	content, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	content[len(content)/2]++
+	if err := os.WriteFile(name, content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	err = a.Read(t.Context(), &list[0], func(*retention.ArchivedMessage) error {
+		t.Error("a message was taken from it")
+		return nil
+	})
+	if err == nil || !strings.Contains(err.Error(), "SHA-256") {
+		t.Errorf("Read = %v, want that the file has changed", err)
+	}
 }
 
-// TestRestoreBringsBackAllColumns fails if an archive would lose a column that is added to messages or outcomes.
-func TestRestoreBringsBackAllColumns(t *testing.T) {
+func TestOpenRefuses(t *testing.T) {
 	t.Parallel()
-	f := newFixture(t)
-	full := f.NewMessage("full")
-	lost := f.NewMessage("lost")
-	full.EventTime = time.Now()
-	full.BizKey = "order 1"
-	full.OrderingKey = "customer 1"
-	full.ContentType = "text/plain"
-	full.Headers, full.Body, lost.Routes = []byte("X-Id: \xe9\r\n"), []byte("\xff\x00 body"), nil
-	f.MustInsert(t, full, lost, f.NewMessage("late"), f.NewMessage("parked"))
-	for i, c := range f.MustClaim(t, 10) {
-		f.MustRecord(t, []inbox.Result{storetest.Done(c), storetest.Failed(c), storetest.Permanent(c)}[i])
-	}
-	f.Age(t, 40)
-	day, messages := f.ExportOldestDay(t)
-	if len(messages) != 2 || len(day.Keep) != 2 {
-		t.Fatalf("%d messages were exported and %d left out, want 2 and 2", len(messages), len(day.Keep))
-	}
-	before := f.rows(t)
-
-	// A message ends between the export and the removal of its day. It stays until it has been exported too.
-	f.Exec(t, `UPDATE delivery SET next_retry_time = now() WHERE status = 'FAILED'`)
-	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
-	if kept, err := f.RemoveDay(t.Context(), &day); err != nil || kept != 2 || f.MessageIDs(t) != "late parked" {
-		t.Fatalf("there are %q, %d kept, %v", f.MessageIDs(t), kept, err)
-	}
-	day, late := f.ExportOldestDay(t)
-	if len(late) != 1 || len(day.Keep) != 1 {
-		t.Errorf("%d messages were exported then and %d left out, want 1 and 1", len(late), len(day.Keep))
-	}
-	if kept, err := f.RemoveDay(t.Context(), &day); err != nil || kept != 1 {
-		t.Errorf("RemoveDay = %d, %v", kept, err)
-	}
-	f.Retain(t)
-
-	for want := 2; want >= 0; want -= 2 { // the second time all is there
-		if ids, err := f.Restore(t.Context(), messages, 24*time.Hour); err != nil || len(ids) != want {
-			t.Fatalf("Restore = %v, %v; want %d", ids, err, want)
+	for _, text := range []string{
+		"", "/var/archive", "file://archive", "file:///archive?x=1", "https://example.com", "s3://", "s3://key:secret@bucket",
+		"s3://bucket?endpoint=storage:9000", "s3://bucket?secret=x",
+	} {
+		if _, err := retention.OpenArchive(text); err == nil || strings.Contains(err.Error(), "secret@") {
+			t.Errorf("Open(%q) = %v, want an error that says what to write", text, err)
 		}
-		if after := f.rows(t); after != before {
-			t.Fatalf("restored as\n%s\nfrom\n%s", after, before)
-		}
-		f.CheckClean(t)
-	}
-	if _, err := f.RemoveDay(t.Context(), &day); !errors.Is(err, inbox.ErrBusy) {
-		t.Errorf("RemoveDay = %v for a day that was restored since it was listed, want %v", err, inbox.ErrBusy)
-	}
-	f.Retain(t)
-	if f.MessageIDs(t) != "full lost parked" {
-		t.Errorf("there are %q, want what was restored for a day", f.MessageIDs(t))
-	}
-	id := f.Value(t, `SELECT id FROM inbox_message WHERE message_id = 'full'`)
-	if _, err := f.Replay(t.Context(), storetest.Operator, id, nil); err != nil {
-		t.Errorf("Replay = %v", err)
-	}
-	f.MustRecord(t, storetest.Done(f.MustClaim(t, 1)[0]))
-	f.Exec(t, `UPDATE partition_expiry SET again_at = now()`) // a day later
-	f.Retain(t)
-	if f.MessageIDs(t) != "parked" {
-		t.Errorf("there are %q, want what was restored gone again", f.MessageIDs(t))
-	}
-
-	// The message's key has expired, and the provider has sent the message again.
-	f.Exec(t, `DELETE FROM inbox_biz_key; DELETE FROM inbox_key WHERE message_id = 'full'`)
-	f.ReadVersion(t)
-	f.MustInsert(t, full)
-	if ids, err := f.Restore(t.Context(), messages, time.Hour); err != nil || len(ids) != 1 {
-		t.Errorf("Restore = %v, %v; want the other one alone", ids, err)
-	}
-	f.CheckClean(t)
-
-	f.Exec(t, `UPDATE source SET name = 'other'`)
-	if _, err := f.Restore(t.Context(), messages, time.Hour); !errors.Is(err, inbox.ErrConflict) {
-		t.Errorf("Restore = %v for another database's archive, want %v", err, inbox.ErrConflict)
-	}
-	if !slices.Contains(day.Sources, f.SourceID) {
-		t.Errorf("the day was of the sources %v", day.Sources)
-	}
-}
-
-// TestRestoreOfExtremeTimes: event times that Go and JSON don't have are archived, and restored as they were.
-func TestRestoreOfExtremeTimes(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
-	odd := []string{"infinity", "-infinity", "9999-12-31 23:59:59-05", "4713-01-01 BC"}
-	for _, at := range odd {
-		m := f.NewMessage(at)
-		m.Routes = nil
-		f.MustInsert(t, m)
-	}
-	f.Exec(t, `UPDATE inbox_message SET event_time = message_id::timestamptz`)
-	f.Age(t, 40)
-	day, messages := f.ExportOldestDay(t)
-	before := f.rows(t)
-	if _, err := f.RemoveDay(t.Context(), &day); err != nil || f.MessageIDs(t) != "" {
-		t.Fatalf("there are %q, %v", f.MessageIDs(t), err)
-	}
-	f.Retain(t)
-	if ids, err := f.Restore(t.Context(), messages, time.Hour); err != nil || len(ids) != len(odd) {
-		t.Fatalf("Restore = %v, %v; want %d", ids, err, len(odd))
-	}
-	if after := f.rows(t); after != before {
-		t.Errorf("restored as\n%s\nfrom\n%s", after, before)
-	}
-}
-
-// An erasure can't change the archive, so it gets no more personal data than a restore needs.
-func TestArchiveOmitsKeptAnswers(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
-	f.MustInsert(t, f.NewMessage("m1"))
-	done := storetest.Done(f.MustClaim(t, 1)[0])
-	done.ResponseBody = []byte("ada@example.com")
-	f.MustRecord(t, done)
-	f.Age(t, 40)
-	if _, messages := f.ExportOldestDay(t); strings.Contains(string(messages[0].Outcomes), "response_body") {
-		t.Errorf("the archive has the outcomes %s", messages[0].Outcomes)
 	}
 }

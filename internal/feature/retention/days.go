@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/inboxd/inboxd/internal/core/pg"
-	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // Retention drops a day's partition if it has expired for all sources, and deletes rows if it has expired for only
@@ -69,13 +68,13 @@ WHERE whole OR sources <> '{}' OR NOT attached OR detaching OR deleted IS NOT NU
 ORDER BY parent <> 'inbox_message', day, parent`
 
 // ExpiredDays lists the daily partitions with expired rows: those of messages first, and oldest first.
-func (db *DB) ExpiredDays(ctx context.Context) ([]inbox.ExpiredDay, error) {
+func (db *DB) ExpiredDays(ctx context.Context) ([]ExpiredDay, error) {
 	rows, _ := db.pool.Query(ctx, readExpiredDays, pg.Planned)
 	listed, err := pgx.CollectRows(rows, pgx.RowToStructByPos[listedDay])
 	if err != nil {
 		return nil, fmt.Errorf("list expired partitions: %w", pg.MapError(err))
 	}
-	days := make([]inbox.ExpiredDay, 0, len(listed))
+	days := make([]ExpiredDay, 0, len(listed))
 	for _, day := range listed {
 		if err := db.releaseFromDeleted(ctx, &day); err != nil {
 			return nil, fmt.Errorf("look for deleted sources in %s: %w", day.Partition, pg.MapError(err))
@@ -120,14 +119,14 @@ ON CONFLICT (partition, source_id) DO UPDATE SET again_at = excluded.again_at`
 //
 // It can be interrupted at any point and resumed. It empties the partition, then detaches it, then drops it. It never
 // drops a partition that has rows.
-func (db *DB) RemoveDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error) {
+func (db *DB) RemoveDay(ctx context.Context, day *ExpiredDay) (kept int64, err error) {
 	if kept, err = db.removeDay(ctx, day); err != nil {
 		return 0, fmt.Errorf("remove %s: %w", day.Partition, busyOr(err))
 	}
 	return kept, nil
 }
 
-func (db *DB) removeDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error) {
+func (db *DB) removeDay(ctx context.Context, day *ExpiredDay) (kept int64, err error) {
 	table := quoteName(day.Table)
 	partition := quoteName(day.Partition)
 	if day.Attached && !day.Detaching {
@@ -170,10 +169,10 @@ const utcDay = "2006-01-02 00:00:00+00"
 
 // emptyDay removes all rows except those of unfinished deliveries, by truncating the partition. It checks without a
 // lock first, because a partition that has only such rows is listed again on every pass.
-func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error) {
+func (db *DB) emptyDay(ctx context.Context, day *ExpiredDay) (kept int64, err error) {
 	partition := quoteName(day.Partition)
 	var rows int64
-	count := fmt.Sprintf(countRows, partition, inbox.MaxUnfinished+1, keptIn(day))
+	count := fmt.Sprintf(countRows, partition, MaxUnfinished+1, keptIn(day))
 	if err := db.pool.QueryRow(ctx, count).Scan(&rows, &kept); err != nil || rows == kept {
 		return kept, err
 	}
@@ -184,14 +183,14 @@ func (db *DB) emptyDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, 
 		if _, err := tx.Exec(ctx, `CREATE TEMP TABLE kept (LIKE `+partition+`) ON COMMIT DROP`); err != nil {
 			return err
 		}
-		keep := fmt.Sprintf(keepUnfinished, partition, inbox.MaxUnfinished+1, keptIn(day))
+		keep := fmt.Sprintf(keepUnfinished, partition, MaxUnfinished+1, keptIn(day))
 		tag, err := tx.Exec(ctx, keep, pg.Planned, pgx.StrictNamedArgs{"keep": day.Keep})
 		kept = tag.RowsAffected()
 		if err != nil {
 			return err
 		}
-		if kept > inbox.MaxUnfinished {
-			return inbox.ErrUnfinished
+		if kept > MaxUnfinished {
+			return ErrUnfinished
 		}
 		if _, err := tx.Exec(ctx, `TRUNCATE `+partition); err != nil || kept == 0 {
 			return err
@@ -227,19 +226,19 @@ SELECT EXISTS (SELECT FROM partition_expiry
                  AND (@whole OR source_id = ANY (@sources)))`
 
 // stillExpired returns ErrBusy if rows of the day were restored after it was listed, which may be hours ago.
-func stillExpired(ctx context.Context, tx pgx.Tx, day *inbox.ExpiredDay) error {
+func stillExpired(ctx context.Context, tx pgx.Tx, day *ExpiredDay) error {
 	restored := false
 	args := pgx.StrictNamedArgs{"partition": day.Partition, "whole": day.Whole, "sources": day.Sources}
 	err := tx.QueryRow(ctx, readRestored, args).Scan(&restored)
 	if err == nil && restored {
-		err = inbox.ErrBusy
+		err = ErrBusy
 	}
 	return err
 }
 
 // markDay records that the day's remaining rows for its sources belong to unfinished deliveries, and when to check
 // them again. after is nil if no rows remain.
-func markDay(ctx context.Context, tx pgx.Tx, day *inbox.ExpiredDay, after *time.Duration) error {
+func markDay(ctx context.Context, tx pgx.Tx, day *ExpiredDay, after *time.Duration) error {
 	args := pgx.StrictNamedArgs{"partition": day.Partition, "sources": day.Sources, "after": after}
 	_, err := tx.Exec(ctx, markExpired, args)
 	return err
@@ -249,12 +248,12 @@ func quoteName(name string) string { return pgx.Identifier{name}.Sanitize() }
 
 // busyOr returns ErrBusy for a lock or statement timeout, and maps all other errors.
 func busyOr(err error) error {
-	if errors.Is(err, inbox.ErrUnfinished) || errors.Is(err, inbox.ErrBusy) {
+	if errors.Is(err, ErrUnfinished) || errors.Is(err, ErrBusy) {
 		return err
 	}
 	pgErr, ok := errors.AsType[*pgconn.PgError](err)
 	if errors.Is(err, context.DeadlineExceeded) || pg.LockRefused(err) || (ok && pgErr.Code == "57014") {
-		return inbox.ErrBusy
+		return ErrBusy
 	}
 	return pg.MapError(err)
 }

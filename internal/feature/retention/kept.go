@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/internal/core/pg"
-	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // This file has what deleted handlers and sources keep from retention.
@@ -25,8 +24,8 @@ DELETE FROM kept_message WHERE id = ANY (ARRAY (
 )
 
 // keptIn returns the ids of the finished messages whose rows must stay in a day's partition, as a table.
-func keptIn(day *inbox.ExpiredDay) string {
-	if day.Table == inbox.MessageTable {
+func keptIn(day *ExpiredDay) string {
+	if day.Table == MessageTable {
 		return keptMessages
 	}
 	return "kept_message"
@@ -36,7 +35,7 @@ const hasRowsOf = `SELECT EXISTS (SELECT FROM %s WHERE source_id = ANY (@sources
 
 // listedDay is a row of readExpiredDays.
 type listedDay struct {
-	inbox.ExpiredDay
+	ExpiredDay
 	// Deleted has the deleted sources for which the day hasn't expired, if it has for all others. They get no new
 	// rows in it, so they hold it only if they have some.
 	Deleted []int64

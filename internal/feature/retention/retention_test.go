@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
 )
@@ -56,7 +57,7 @@ func TestRetentionKeepsUnfinishedWork(t *testing.T) {
 	}
 
 	f.Age(t, 45)
-	if n := f.MustSweep(t, inbox.SweptKeys, 0); n != 2 {
+	if n := f.MustSweep(t, retention.SweptKeys, 0); n != 2 {
 		t.Errorf("%d keys were deleted, want those of the two finished messages", n)
 	}
 	if n := f.Value(t, `SELECT count(*) FROM inbox_biz_key`); n != 1 {
@@ -78,7 +79,7 @@ func TestRetentionKeepsUnfinishedWork(t *testing.T) {
 		t.Errorf("once all is finished there are %q and %d old partitions, kept %q", f.MessageIDs(t),
 			f.oldPartitions(t), kept)
 	}
-	f.MustSweep(t, inbox.SweptKeys, 0)
+	f.MustSweep(t, retention.SweptKeys, 0)
 	if f.Value(t, `SELECT count(*) FROM inbox_key`) != 0 {
 		t.Error("the last key has not gone after its message")
 	}
@@ -155,7 +156,7 @@ func TestRetentionKeepsEveryUnfinishedStatus(t *testing.T) {
 	sweep := func(keep []int64, want string) {
 		t.Helper()
 		day.Keep = keep
-		if err := f.SweepDay(t.Context(), &day, &inbox.Sweep{}); err != nil || f.MessageIDs(t) != want {
+		if err := f.SweepDay(t.Context(), &day, &retention.Sweep{}); err != nil || f.MessageIDs(t) != want {
 			t.Fatalf("SweepDay = %v, and leaves %q, want %q", err, f.MessageIDs(t), want)
 		}
 		f.Exec(t, `DELETE FROM partition_expiry`) // the day is due again
@@ -167,8 +168,8 @@ func TestRetentionKeepsEveryUnfinishedStatus(t *testing.T) {
 	if _, err := f.Restore(t.Context(), exported, 24*time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if err := f.SweepDay(t.Context(), &day, &inbox.Sweep{}); !errors.Is(err, inbox.ErrBusy) {
-		t.Errorf("SweepDay = %v for a day that was restored since it was listed, want %v", err, inbox.ErrBusy)
+	if err := f.SweepDay(t.Context(), &day, &retention.Sweep{}); !errors.Is(err, retention.ErrBusy) {
+		t.Errorf("SweepDay = %v for a day that was restored since it was listed, want %v", err, retention.ErrBusy)
 	}
 
 	f.Exec(t, `DELETE FROM partition_expiry`)
@@ -194,7 +195,7 @@ func TestKeysStayForTheirOwnSourcesPeriod(t *testing.T) {
 	f.Age(t, 40)
 	f.Retain(t)
 
-	f.MustSweep(t, inbox.SweptKeys, 0)
+	f.MustSweep(t, retention.SweptKeys, 0)
 	got := f.Texts(t, `SELECT message_id FROM inbox_key ORDER BY 1`)
 	if want := []string{"forever", "long"}; !slices.Equal(got, want) || f.MessageIDs(t) != "" {
 		t.Errorf("there are the keys %q and the messages %q, want only the keys %q", got, f.MessageIDs(t), want)
@@ -226,11 +227,11 @@ func TestRetentionIsResumed(t *testing.T) {
 	if _, err := reader.Exec(t.Context(), `SELECT FROM inbox_message`); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := f.RemoveDay(t.Context(), &inbox.ExpiredDay{
+	if _, err := f.RemoveDay(t.Context(), &retention.ExpiredDay{
 		Table: day.Table, Partition: day.Partition, Day: day.Day,
 		Attached: true,
-	}); !errors.Is(err, inbox.ErrBusy) {
-		t.Errorf("RemoveDay = %v while somebody reads, want %v", err, inbox.ErrBusy)
+	}); !errors.Is(err, retention.ErrBusy) {
+		t.Errorf("RemoveDay = %v while somebody reads, want %v", err, retention.ErrBusy)
 	}
 
 	// An interrupted detach leaves a partition that is invisible but still exists.
@@ -292,7 +293,7 @@ func TestSweepAuditAndJobs(t *testing.T) {
 	f := newFixture(t)
 	f.ParkMany(t, "parked", 2)
 	f.RunJob(t, f.MustCreateJob(t, inbox.Job{Action: inbox.JobRetry}).ID, 100)
-	if n := f.MustSweep(t, inbox.SweptAudit, 1) + f.MustSweep(t, inbox.SweptMoves, 1) + f.MustSweep(t, inbox.SweptJobs,
+	if n := f.MustSweep(t, retention.SweptAudit, 1) + f.MustSweep(t, retention.SweptMoves, 1) + f.MustSweep(t, retention.SweptJobs,
 		1); n != 0 {
 		t.Errorf("%d rows of today were deleted", n)
 	}
@@ -303,14 +304,14 @@ func TestSweepAuditAndJobs(t *testing.T) {
 	if _, err := f.Pool.Exec(t.Context(), `DELETE FROM audit`); err == nil {
 		t.Error("anybody can delete from the audit")
 	}
-	if n := f.MustSweep(t, inbox.SweptAudit, 1); n != 3 {
+	if n := f.MustSweep(t, retention.SweptAudit, 1); n != 3 {
 		t.Errorf("%d entries of the audit were deleted, want 3", n)
 	}
 	// A job may have many deliveries, so they go page by page before it does.
-	moves := f.MustSweep(t, inbox.SweptMoves, 1)
-	early := f.MustSweep(t, inbox.SweptJobs, 1)
-	skips := f.MustSweep(t, inbox.SweptSkips, 1)
-	jobs := f.MustSweep(t, inbox.SweptJobs, 1)
+	moves := f.MustSweep(t, retention.SweptMoves, 1)
+	early := f.MustSweep(t, retention.SweptJobs, 1)
+	skips := f.MustSweep(t, retention.SweptSkips, 1)
+	jobs := f.MustSweep(t, retention.SweptJobs, 1)
 	if moves != 2 || early != 0 || skips != 3 || jobs != 1 {
 		t.Errorf("deleted were %d moves, %d jobs too early, %d skips and %d jobs, want 2, 0, 3 and 1",
 			moves, early, skips, jobs)
@@ -375,11 +376,11 @@ func TestRetentionBesideWork(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := range days {
-			if _, err := f.RemoveDay(t.Context(), &days[i]); err != nil && !errors.Is(err, inbox.ErrBusy) {
+			if _, err := f.RemoveDay(t.Context(), &days[i]); err != nil && !errors.Is(err, retention.ErrBusy) {
 				t.Error(err)
 			}
 		}
-		f.MustSweep(t, inbox.SweptKeys, 0)
+		f.MustSweep(t, retention.SweptKeys, 0)
 	}
 	stop()
 	work.Wait()

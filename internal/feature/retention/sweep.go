@@ -8,7 +8,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/inboxd/inboxd/internal/core/pg"
-	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // sweepBlocks is the number of table blocks (8 KiB each) per page of a sweep.
@@ -36,7 +35,7 @@ const unfinishedAgain = 24 * time.Hour
 
 // SweepDay deletes one page of the rows of the day's sources, except those of unfinished deliveries. It returns
 // ErrBusy if another session is using the partition.
-func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.Sweep) error {
+func (db *DB) SweepDay(ctx context.Context, day *ExpiredDay, sweep *Sweep) error {
 	partition := quoteName(day.Partition)
 	err := db.withDayLocked(ctx, partition, func(tx pgx.Tx) error {
 		if err := stillExpired(ctx, tx, day); err != nil {
@@ -74,7 +73,7 @@ func (db *DB) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.
 
 // nextBlocks advances a sweep by one page, adds the page's bounds to args, and reports whether it is the last page.
 func nextBlocks(
-	ctx context.Context, tx pgx.Tx, table string, sweep *inbox.Sweep, args pgx.NamedArgs,
+	ctx context.Context, tx pgx.Tx, table string, sweep *Sweep, args pgx.NamedArgs,
 ) (last bool, err error) {
 	var blocks int64
 	if err := tx.QueryRow(ctx, readBlocks, pgx.StrictNamedArgs{"table": table}).Scan(&blocks); err != nil {
@@ -88,10 +87,10 @@ func nextBlocks(
 
 // sweeps has two statements for each swept table: one checks whether any row has expired, and one deletes the expired
 // rows of a page. The latter uses no join and no index, so that two concurrent leaders delete in the same order.
-var sweeps = map[inbox.SweptTable]sweepStatements{
+var sweeps = map[SweptTable]sweepStatements{
 	// A key is deleted only after its message, so it outlives all unfinished deliveries. Its business key is deleted
 	// with it.
-	inbox.SweptKeys: {`
+	SweptKeys: {`
 SELECT EXISTS (SELECT FROM source WHERE key_days > 0 AND created_at < now() - make_interval(days => key_days))`, `
 WITH gone AS (
     DELETE FROM inbox_key AS k
@@ -105,16 +104,16 @@ WITH gone AS (
 )
 SELECT count(*) FROM gone`},
 
-	inbox.SweptSent:   sweepAfterMessages(inbox.SweptSent),
-	inbox.SweptLookup: sweepAfterMessages(inbox.SweptLookup),
-	inbox.SweptStates: sweepAfterMessages(inbox.SweptStates),
+	SweptSent:   sweepAfterMessages(SweptSent),
+	SweptLookup: sweepAfterMessages(SweptLookup),
+	SweptStates: sweepAfterMessages(SweptStates),
 
-	inbox.SweptAudit: {`
+	SweptAudit: {`
 SELECT coalesce((SELECT at < now() - make_interval(days => @days) FROM audit ORDER BY id LIMIT 1), false)`, `
 WITH gone AS (DELETE FROM audit WHERE ` + inBlocks + ` AND at < now() - make_interval(days => @days) RETURNING id)
 SELECT count(*) FROM gone`},
 
-	inbox.SweptLate: {`
+	SweptLate: {`
 SELECT EXISTS (SELECT FROM last_delivered WHERE day < (now() AT TIME ZONE 'UTC')::date - @days::integer)`, `
 WITH gone AS (
     DELETE FROM last_delivered
@@ -124,7 +123,7 @@ WITH gone AS (
 SELECT count(*) FROM gone`},
 
 	// The job's counts are reduced to match the remaining rows.
-	inbox.SweptMoves: {oldJobs, `
+	SweptMoves: {oldJobs, `
 WITH gone AS (
     DELETE FROM job_delivery AS d
     WHERE ` + inBlocks + ` AND (SELECT finished_at FROM job WHERE id = d.job_id) < now() - make_interval(days => @days)
@@ -136,7 +135,7 @@ WITH gone AS (
 )
 SELECT count(*) FROM gone`},
 
-	inbox.SweptSkips: {oldJobs, `
+	SweptSkips: {oldJobs, `
 WITH gone AS (
     DELETE FROM job_skipped AS s
     WHERE ` + inBlocks + ` AND (SELECT finished_at FROM job WHERE id = s.job_id) < now() - make_interval(days => @days)
@@ -144,7 +143,7 @@ WITH gone AS (
 )
 SELECT count(*) FROM gone`},
 
-	inbox.SweptJobs: {oldJobs, `
+	SweptJobs: {oldJobs, `
 WITH gone AS (
     DELETE FROM job WHERE ` + inBlocks + ` AND moved = 0 AND finished_at < now() - make_interval(days => @days)
       AND NOT EXISTS (SELECT FROM job_skipped WHERE job_id = job.id)
@@ -156,7 +155,7 @@ SELECT count(*) FROM gone`},
 type sweepStatements struct{ worthwhile, page string }
 
 // sweepAfterMessages returns the statements for a table whose rows are deleted when their message is gone.
-func sweepAfterMessages(table inbox.SweptTable) sweepStatements {
+func sweepAfterMessages(table SweptTable) sweepStatements {
 	return sweepStatements{`
 SELECT EXISTS (SELECT FROM source WHERE message_days > 0) AND EXISTS (SELECT FROM ` + string(table) + `)`, `
 WITH gone AS (
@@ -181,7 +180,7 @@ const oldJobs = `SELECT EXISTS (SELECT FROM job WHERE finished_at < now() - make
 
 // Sweep deletes the rows older than days from the next page of a table. Keys, sent bodies and lookup values use
 // their source's retention instead.
-func (db *DB) Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep *inbox.Sweep) error {
+func (db *DB) Sweep(ctx context.Context, table SweptTable, days int, sweep *Sweep) error {
 	err := pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		args := pgx.NamedArgs{"days": days}
 		if sweep.Next == 0 {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -83,7 +84,7 @@ func TestSentBodiesExpire(t *testing.T) {
 		inbox.Result{Claim: claims[1], Verdict: inbox.VerdictPermanent, Class: inbox.ClassStatus})
 	f.Age(t, 40)
 	f.Retain(t)
-	f.MustSweep(t, inbox.SweptSent, 1)
+	f.MustSweep(t, retention.SweptSent, 1)
 	if got := f.Texts(t, `SELECT convert_from(body, 'UTF8') FROM sent_body`); !slices.Equal(got, []string{"parked"}) {
 		t.Errorf("the bodies %q are left, want that of the parked delivery", got)
 	}

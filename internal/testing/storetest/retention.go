@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/feature/retention"
 )
 
 // Age moves all received and finished timestamps back by the given number of days. In the first hour of a day it moves
@@ -50,7 +50,7 @@ func (f *Fixture) Retain(t *testing.T) (kept []string) {
 			}
 			continue
 		}
-		for sweep := (inbox.Sweep{}); !sweep.Done; {
+		for sweep := (retention.Sweep{}); !sweep.Done; {
 			if err := f.SweepDay(t.Context(), day, &sweep); err != nil {
 				t.Fatal(err)
 			}
@@ -60,9 +60,9 @@ func (f *Fixture) Retain(t *testing.T) (kept []string) {
 }
 
 // MustSweep sweeps a table to its end, and returns the number of deleted rows.
-func (f *Fixture) MustSweep(t *testing.T, table inbox.SweptTable, days int) int64 {
+func (f *Fixture) MustSweep(t *testing.T, table retention.SweptTable, days int) int64 {
 	t.Helper()
-	var sweep inbox.Sweep
+	var sweep retention.Sweep
 	for !sweep.Done {
 		if err := f.Sweep(t.Context(), table, days, &sweep); err != nil {
 			t.Fatal(err)
@@ -72,13 +72,13 @@ func (f *Fixture) MustSweep(t *testing.T, table inbox.SweptTable, days int) int6
 }
 
 // OldestDay returns the table's oldest expired day.
-func (f *Fixture) OldestDay(t *testing.T, table string) inbox.ExpiredDay {
+func (f *Fixture) OldestDay(t *testing.T, table string) retention.ExpiredDay {
 	t.Helper()
 	days, err := f.ExpiredDays(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	i := slices.IndexFunc(days, func(d inbox.ExpiredDay) bool { return d.Table == table })
+	i := slices.IndexFunc(days, func(d retention.ExpiredDay) bool { return d.Table == table })
 	if i < 0 {
 		t.Fatalf("no day of %s is past its days: %+v", table, days)
 	}
@@ -86,11 +86,11 @@ func (f *Fixture) OldestDay(t *testing.T, table string) inbox.ExpiredDay {
 }
 
 // ExportOldestDay returns the archive data for the oldest day of messages.
-func (f *Fixture) ExportOldestDay(t *testing.T) (day inbox.ExpiredDay, messages []*inbox.ArchivedMessage) {
+func (f *Fixture) ExportOldestDay(t *testing.T) (day retention.ExpiredDay, messages []*retention.ArchivedMessage) {
 	t.Helper()
-	day = f.OldestDay(t, inbox.MessageTable)
+	day = f.OldestDay(t, retention.MessageTable)
 	for after := int64(0); ; {
-		next, unfinished, err := f.ExportDay(t.Context(), &day, after, func(m *inbox.ArchivedMessage) (bool, error) {
+		next, unfinished, err := f.ExportDay(t.Context(), &day, after, func(m *retention.ArchivedMessage) (bool, error) {
 			messages = append(messages, m)
 			return len(messages)%2 == 1, nil // as if a file were full
 		})

@@ -1,4 +1,4 @@
-package archive
+package retention_test
 
 import (
 	"bytes"
@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/testing/faults"
 )
 
@@ -20,13 +20,13 @@ type pagedDay struct{ process *faults.Process }
 var longBody = bytes.Repeat([]byte("x"), 256<<10)
 
 func (d pagedDay) ExportDay(
-	ctx context.Context, _ *inbox.ExpiredDay, after int64, each func(*inbox.ArchivedMessage) (bool, error),
+	ctx context.Context, _ *retention.ExpiredDay, after int64, each func(*retention.ArchivedMessage) (bool, error),
 ) (next int64, unfinished []int64, err error) {
 	if err := faults.Do(ctx, d.process, "database read", func() error { return nil }); err != nil {
 		return 0, nil, err
 	}
 
-	m := &inbox.ArchivedMessage{Row: json.RawMessage(fmt.Sprint(after))}
+	m := &retention.ArchivedMessage{Row: json.RawMessage(fmt.Sprint(after))}
 	if after == 0 {
 		m.Body = longBody
 	}
@@ -41,9 +41,9 @@ func TestExportUnderFaults(t *testing.T) {
 		bucket := faults.NewBucket()
 		exported := make(chan struct{}, 3) // a process that dies while it tidies up reports success too
 		defer run.Start(func(ctx context.Context, p *faults.Process) {
-			e := Exporter{Store: pagedDay{p}, Archive: &Archive{store: p.Store(bucket), partBytes: 1}}
+			e := retention.Exporter{Store: pagedDay{p}, Archive: retention.NewArchive(p.Store(bucket), 1)}
 			for !p.IsDead() {
-				if _, _, err := e.Export(ctx, &inbox.ExpiredDay{}); err == nil {
+				if _, _, err := e.Export(ctx, &retention.ExpiredDay{}); err == nil {
 					exported <- struct{}{}
 					return
 				}
@@ -55,14 +55,14 @@ func TestExportUnderFaults(t *testing.T) {
 		})()
 		<-exported
 
-		a := &Archive{store: bucket}
+		a := retention.NewArchive(bucket, 1)
 		manifests, err := a.Manifests(t.Context(), "")
 		if err != nil || len(manifests) != 1 || len(manifests[0].Files) != 2 {
 			t.Fatalf("Manifests = %v, %v, want one with two files", manifests, err)
 		}
 
 		rows := ""
-		err = a.Read(t.Context(), &manifests[0], func(m *inbox.ArchivedMessage) error {
+		err = a.Read(t.Context(), &manifests[0], func(m *retention.ArchivedMessage) error {
 			rows += string(m.Row)
 			return nil
 		})

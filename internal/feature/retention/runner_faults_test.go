@@ -1,4 +1,4 @@
-package leader
+package retention_test
 
 import (
 	"context"
@@ -9,7 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/testing/faults"
 )
 
@@ -32,12 +32,12 @@ type expiredRows struct {
 	rows    []*expiredRow
 }
 
-func (e expiredRows) ExpiredDays(ctx context.Context) ([]inbox.ExpiredDay, error) {
-	return faults.Call(ctx, e.process, "database list", func() (days []inbox.ExpiredDay, _ error) {
-		for _, table := range []string{inbox.MessageTable, "outcome"} {
+func (e expiredRows) ExpiredDays(ctx context.Context) ([]retention.ExpiredDay, error) {
+	return faults.Call(ctx, e.process, "database list", func() (days []retention.ExpiredDay, _ error) {
+		for _, table := range []string{retention.MessageTable, "outcome"} {
 			for day := 1; day <= 3; day++ {
 				at := time.Date(1999, 1, day, 0, 0, 0, 0, time.UTC)
-				days = append(days, inbox.ExpiredDay{
+				days = append(days, retention.ExpiredDay{
 					Table: table, Partition: table + at.Format("_02"), Day: at, Whole: day < 3, Attached: true,
 				})
 			}
@@ -60,11 +60,11 @@ func (e expiredRows) change(ctx context.Context, name string, do func(*expiredRo
 }
 
 // Export archives a message with those of its outcomes that are left.
-func (e expiredRows) Export(ctx context.Context, day *inbox.ExpiredDay) (_ int, unfinished []int64, _ error) {
+func (e expiredRows) Export(ctx context.Context, day *retention.ExpiredDay) (_ int, unfinished []int64, _ error) {
 	var finished []int64
 	for _, row := range e.rows {
 		switch {
-		case row.table != inbox.MessageTable || row.day != day.Day.Day():
+		case row.table != retention.MessageTable || row.day != day.Day.Day():
 		case row.message == unfinishedMessage:
 			unfinished = append(unfinished, row.message)
 		default:
@@ -79,20 +79,20 @@ func (e expiredRows) Export(ctx context.Context, day *inbox.ExpiredDay) (_ int, 
 	return len(finished), unfinished, nil
 }
 
-func (e expiredRows) RemoveDay(ctx context.Context, day *inbox.ExpiredDay) (int64, error) {
+func (e expiredRows) RemoveDay(ctx context.Context, day *retention.ExpiredDay) (int64, error) {
 	d := *day
 	return 0, e.change(ctx, "database remove", func(row *expiredRow) {
 		row.removed = row.table == d.Table && row.day == d.Day.Day() && !slices.Contains(d.Keep, row.message)
 	})
 }
 
-func (e expiredRows) SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.Sweep) error {
+func (e expiredRows) SweepDay(ctx context.Context, day *retention.ExpiredDay, sweep *retention.Sweep) error {
 	_, err := e.RemoveDay(ctx, day)
 	sweep.Done = err == nil
 	return err
 }
 
-func (expiredRows) Sweep(_ context.Context, _ inbox.SweptTable, _ int, sweep *inbox.Sweep) error {
+func (expiredRows) Sweep(_ context.Context, _ retention.SweptTable, _ int, sweep *retention.Sweep) error {
 	sweep.Done = true
 	return nil
 }
@@ -107,15 +107,15 @@ func TestRetentionUnderFaults(t *testing.T) {
 		)
 		for i, days := range [][2]int{{1, 1}, {1, 1}, {1, 2}, {2, 2}, {2, 1}, {2, 3}, {3, 3}} {
 			rows = append(rows,
-				&expiredRow{table: inbox.MessageTable, message: int64(i + 1), day: days[0]},
+				&expiredRow{table: retention.MessageTable, message: int64(i + 1), day: days[0]},
 				&expiredRow{table: "outcome", message: int64(i + 1), day: days[1]})
 		}
 
 		stop := run.Start(func(ctx context.Context, p *faults.Process) {
 			e := expiredRows{process: p, mu: &mu, rows: rows}
 			leading := func() bool { return true }
-			cfg := RetentionConfig{Store: e, Archiver: e, Leading: leading, Registerer: prometheus.NewRegistry()}
-			_ = NewRetention(cfg).Run(ctx)
+			cfg := retention.Config{Store: e, Archiver: e, Leading: leading, Registerer: prometheus.NewRegistry()}
+			_ = retention.NewRunner(cfg).Run(ctx)
 		})
 		time.Sleep(time.Minute)
 		mu.Lock()
@@ -127,7 +127,7 @@ func TestRetentionUnderFaults(t *testing.T) {
 		mu.Unlock()
 
 		run.Pause()
-		time.Sleep(retentionEvery + time.Minute)
+		time.Sleep(time.Hour + time.Minute) // until after the next turn
 		stop()
 
 		for _, row := range rows {

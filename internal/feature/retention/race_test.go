@@ -1,6 +1,6 @@
 //go:build race
 
-package archive
+package retention_test
 
 import (
 	"os"

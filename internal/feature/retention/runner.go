@@ -1,4 +1,4 @@
-package leader
+package retention
 
 import (
 	"context"
@@ -9,30 +9,29 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
-	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/meter"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 )
 
-// RetentionStore deletes data that is past its retention period.
-type RetentionStore interface {
+// Store deletes data that is past its retention period.
+type Store interface {
 	// ExpiredDays lists the daily partitions that contain expired rows, in the order in which they must be removed.
-	ExpiredDays(ctx context.Context) ([]inbox.ExpiredDay, error)
+	ExpiredDays(ctx context.Context) ([]ExpiredDay, error)
 	// RemoveDay removes a partition that has expired for all sources. It returns the number of rows that were kept for
 	// unfinished deliveries; if there are any, a partition for the day remains. It returns ErrBusy if another session is
 	// using the partition, and ErrUnfinished if there are too many such rows.
-	RemoveDay(ctx context.Context, day *inbox.ExpiredDay) (kept int64, err error)
+	RemoveDay(ctx context.Context, day *ExpiredDay) (kept int64, err error)
 	// SweepDay deletes one page of a partition's expired rows. It returns ErrBusy as RemoveDay does.
-	SweepDay(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.Sweep) error
+	SweepDay(ctx context.Context, day *ExpiredDay, sweep *Sweep) error
 	// Sweep deletes the rows older than days from one page of a table. Keys use their source's retention instead.
-	Sweep(ctx context.Context, table inbox.SweptTable, days int, sweep *inbox.Sweep) error
+	Sweep(ctx context.Context, table SweptTable, days int, sweep *Sweep) error
 }
 
 // Archiver stores copies of messages that are about to be removed.
 type Archiver interface {
 	// Export archives a day's expired messages. It returns their number, and the ids of the messages that it skipped
 	// because they are unfinished. It returns ErrUnfinished if there are too many of those.
-	Export(ctx context.Context, day *inbox.ExpiredDay) (messages int, unfinished []int64, err error)
+	Export(ctx context.Context, day *ExpiredDay) (messages int, unfinished []int64, err error)
 }
 
 // The intervals of retention.
@@ -45,9 +44,9 @@ const (
 // lateDays is the number of days for which a late arrival can be detected. No provider retries for longer.
 const lateDays = 30
 
-// RetentionConfig configures a Retention. All fields except Archiver and Logger are required.
-type RetentionConfig struct {
-	Store      RetentionStore
+// Config configures a Runner. All fields except Archiver and Logger are required.
+type Config struct {
+	Store      Store
 	Archiver   Archiver    // nil disables archiving
 	Leading    func() bool // reports whether this instance is the leader
 	AuditDays  int         // how long the audit log is kept; 0 means forever
@@ -56,10 +55,10 @@ type RetentionConfig struct {
 	Logger     zerolog.Logger
 }
 
-// Retention deletes expired data while this instance is the leader. After each page it pauses for as long as the page
+// Runner deletes expired data while this instance is the leader. After each page it pauses for as long as the page
 // took. Its progress is in the database, so another leader can continue the work.
-type Retention struct {
-	cfg     RetentionConfig
+type Runner struct {
+	cfg     Config
 	paging  chan struct{} // full while a page runs
 	deleted *prometheus.CounterVec
 	removed *prometheus.CounterVec
@@ -69,9 +68,9 @@ type Retention struct {
 	exported map[string][]int64 // archived partitions that aren't removed yet, with the skipped messages
 }
 
-// NewRetention creates a Retention and registers its metrics.
-func NewRetention(cfg RetentionConfig) *Retention {
-	r := &Retention{cfg: cfg, paging: make(chan struct{}, 1), exported: make(map[string][]int64)}
+// NewRunner creates a Runner and registers its metrics.
+func NewRunner(cfg Config) *Runner {
+	r := &Runner{cfg: cfg, paging: make(chan struct{}, 1), exported: make(map[string][]int64)}
 	r.deleted = meter.CounterVec(cfg.Registerer, "inboxd_retention_rows_total",
 		"Rows past their retention period that were deleted individually.", "table")
 	r.removed = meter.CounterVec(cfg.Registerer, "inboxd_retention_partitions_total",
@@ -86,7 +85,7 @@ func NewRetention(cfg RetentionConfig) *Retention {
 }
 
 // Run deletes expired data until ctx is done.
-func (r *Retention) Run(ctx context.Context) error {
+func (r *Runner) Run(ctx context.Context) error {
 	reset := func() { clear(r.exported); r.held.Reset() }
 	periodic.Lead(ctx, r.cfg.Logger, r.cfg.Leading, reset,
 		periodic.Task{Name: "retention", Every: retentionEvery, Do: r.days},
@@ -96,7 +95,7 @@ func (r *Retention) Run(ctx context.Context) error {
 
 // page runs one unit of work, and then pauses for as long as it took. Only one page runs at a time: while a partition
 // is truncated or detached, a sweep could miss the messages that stay in it, and delete their keys and sent bodies.
-func (r *Retention) page(ctx context.Context, work func(context.Context) error) error {
+func (r *Runner) page(ctx context.Context, work func(context.Context) error) error {
 	r.paging <- struct{}{}
 	defer func() { <-r.paging }()
 	started := time.Now()
@@ -113,7 +112,7 @@ func (r *Retention) page(ctx context.Context, work func(context.Context) error) 
 
 // days removes expired data from the partitioned tables. If a day's messages can't be removed yet, the attempts and
 // outcomes from that day on are kept too, because a message must not outlive its outcomes.
-func (r *Retention) days(ctx context.Context) error {
+func (r *Runner) days(ctx context.Context) error {
 	days, err := r.cfg.Store.ExpiredDays(ctx)
 	if err != nil {
 		return err
@@ -126,12 +125,12 @@ func (r *Retention) days(ctx context.Context) error {
 	)
 	for i := range days {
 		day := &days[i]
-		if day.Table != inbox.MessageTable && !held.IsZero() && !day.Day.AddDate(0, 0, 1).Before(held) {
+		if day.Table != MessageTable && !held.IsZero() && !day.Day.AddDate(0, 0, 1).Before(held) {
 			continue // if the clock was set back, an outcome may be in the previous day
 		}
 		day.Keep = kept
 		reason := "archive"
-		if day.Table == inbox.MessageTable && day.Attached && !day.Detaching {
+		if day.Table == MessageTable && day.Attached && !day.Detaching {
 			err = r.archive(ctx, day)
 			kept = append(kept, day.Keep...)
 		}
@@ -143,11 +142,11 @@ func (r *Retention) days(ctx context.Context) error {
 			return err
 		}
 		if err != nil {
-			if errors.Is(err, inbox.ErrUnfinished) {
+			if errors.Is(err, ErrUnfinished) {
 				reason = "unfinished"
 			}
 			r.held.WithLabelValues(day.Table, reason).Inc()
-			if day.Table == inbox.MessageTable && held.IsZero() {
+			if day.Table == MessageTable && held.IsZero() {
 				held = day.Day
 			}
 			failed = append(failed, err)
@@ -158,7 +157,7 @@ func (r *Retention) days(ctx context.Context) error {
 }
 
 // archive exports a day's messages, unless it has already done so and they are not removed yet.
-func (r *Retention) archive(ctx context.Context, day *inbox.ExpiredDay) (err error) {
+func (r *Runner) archive(ctx context.Context, day *ExpiredDay) (err error) {
 	day.Keep = nil
 	if r.cfg.Archiver == nil {
 		return nil
@@ -177,13 +176,13 @@ func (r *Retention) archive(ctx context.Context, day *inbox.ExpiredDay) (err err
 	return nil
 }
 
-func exportKey(day *inbox.ExpiredDay) string {
+func exportKey(day *ExpiredDay) string {
 	return fmt.Sprint(day.Partition, day.Whole, day.Sources)
 }
 
 // expire removes a day's expired rows.
-func (r *Retention) expire(ctx context.Context, day *inbox.ExpiredDay) (err error) {
-	var sweep inbox.Sweep
+func (r *Runner) expire(ctx context.Context, day *ExpiredDay) (err error) {
+	var sweep Sweep
 	for !sweep.Done && err == nil {
 		err = r.page(ctx, func(ctx context.Context) error { return r.day(ctx, day, &sweep) })
 	}
@@ -195,7 +194,7 @@ func (r *Retention) expire(ctx context.Context, day *inbox.ExpiredDay) (err erro
 }
 
 // day does one step of removing a day: it deletes a page of rows, or removes the whole partition.
-func (r *Retention) day(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox.Sweep) error {
+func (r *Runner) day(ctx context.Context, day *ExpiredDay, sweep *Sweep) error {
 	if day.Attached && !day.Whole {
 		return r.cfg.Store.SweepDay(ctx, day, sweep)
 	}
@@ -216,24 +215,24 @@ func (r *Retention) day(ctx context.Context, day *inbox.ExpiredDay, sweep *inbox
 }
 
 // tables deletes expired rows from the tables without partitions.
-func (r *Retention) tables(ctx context.Context) error {
+func (r *Runner) tables(ctx context.Context) error {
 	var failed []error
 	for _, t := range []struct {
-		table inbox.SweptTable
+		table SweptTable
 		days  int
 	}{
-		{inbox.SweptKeys, 1},
-		{inbox.SweptSent, 1},
-		{inbox.SweptLookup, 1},
-		{inbox.SweptStates, 1},
-		{inbox.SweptLate, lateDays},
-		{inbox.SweptAudit, r.cfg.AuditDays},
-		{inbox.SweptMoves, r.cfg.JobDays},
-		{inbox.SweptSkips, r.cfg.JobDays},
-		{inbox.SweptJobs, r.cfg.JobDays},
+		{SweptKeys, 1},
+		{SweptSent, 1},
+		{SweptLookup, 1},
+		{SweptStates, 1},
+		{SweptLate, lateDays},
+		{SweptAudit, r.cfg.AuditDays},
+		{SweptMoves, r.cfg.JobDays},
+		{SweptSkips, r.cfg.JobDays},
+		{SweptJobs, r.cfg.JobDays},
 	} {
 		var (
-			sweep inbox.Sweep
+			sweep Sweep
 			err   error
 		)
 		for t.days > 0 && !sweep.Done && err == nil {

@@ -1,4 +1,4 @@
-package archive
+package retention
 
 import (
 	"bufio"
@@ -14,8 +14,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/klauspost/compress/zstd"
-
-	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // line is one message in an archive file. Headers and body are stored as text if they are valid UTF-8, which is easier
@@ -52,7 +50,7 @@ func (a *Archive) newWriter(day time.Time) (*writer, error) {
 }
 
 // add appends a message to the current part.
-func (w *writer) add(m *inbox.ArchivedMessage) error {
+func (w *writer) add(m *ArchivedMessage) error {
 	l := line{Source: m.Source, Message: m.Row, Outcomes: m.Outcomes}
 	l.Headers, l.HeadersRaw = textOrBytes(m.Headers)
 	l.Body, l.BodyRaw = textOrBytes(m.Body)
@@ -121,7 +119,7 @@ func (w *writer) close(ctx context.Context) error {
 const abandonedAfter = 24 * time.Hour
 
 // Read calls each for every message of an export. It verifies the SHA-256 of a file before it decodes the file.
-func (a *Archive) Read(ctx context.Context, m *Manifest, each func(*inbox.ArchivedMessage) error) error {
+func (a *Archive) Read(ctx context.Context, m *Manifest, each func(*ArchivedMessage) error) error {
 	for _, file := range m.Files {
 		content, err := a.store.Get(ctx, file.Name, file.Bytes)
 		if err != nil {
@@ -138,7 +136,7 @@ func (a *Archive) Read(ctx context.Context, m *Manifest, each func(*inbox.Archiv
 	return nil
 }
 
-func readLines(content []byte, each func(*inbox.ArchivedMessage) error) error {
+func readLines(content []byte, each func(*ArchivedMessage) error) error {
 	decoder, err := zstd.NewReader(bytes.NewReader(content), zstd.WithDecoderConcurrency(1))
 	if err != nil {
 		return err
@@ -152,7 +150,7 @@ func readLines(content []byte, each func(*inbox.ArchivedMessage) error) error {
 		} else if err != nil {
 			return err
 		}
-		m := &inbox.ArchivedMessage{
+		m := &ArchivedMessage{
 			Source: l.Source, Row: l.Message, Headers: l.HeadersRaw, Body: l.BodyRaw, Outcomes: l.Outcomes,
 		}
 		if l.Headers != "" {

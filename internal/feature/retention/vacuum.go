@@ -1,4 +1,4 @@
-package leader
+package retention
 
 import (
 	"context"
@@ -34,8 +34,8 @@ const (
 // VacuumConfig configures a Vacuum. All fields except Logger are required.
 type VacuumConfig struct {
 	Store      VacuumStore
-	Teller     Teller
-	Leading    func() bool // reports whether this instance is the leader
+	Tell       func(context.Context, inbox.Notice) error // sends a notice to operators
+	Leading    func() bool                               // reports whether this instance is the leader
 	Registerer prometheus.Registerer
 	Logger     zerolog.Logger
 }
@@ -109,7 +109,7 @@ func (v *Vacuum) notifyHeld(ctx context.Context, horizon *inbox.Horizon, held ti
 	if v.reportedXID == since {
 		return nil
 	}
-	err := v.cfg.Teller.Tell(ctx, inbox.Notice{
+	err := v.cfg.Tell(ctx, inbox.Notice{
 		ID: fmt.Sprintf("%s/%d", inbox.NoticeSnapshotHeld, since), Type: inbox.NoticeSnapshotHeld,
 		Text: fmt.Sprintf("An old snapshot has kept PostgreSQL from removing dead rows for %s; the %s %s holds it.",
 			held.Round(time.Minute), horizon.Oldest.Kind, horizon.Oldest.Name),

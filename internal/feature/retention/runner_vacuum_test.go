@@ -1,4 +1,4 @@
-package leader
+package retention_test
 
 import (
 	"context"
@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -26,10 +26,10 @@ type fakeMaintenanceStore struct {
 	vacuumed int
 	notices  []inbox.Notice
 
-	days    []inbox.ExpiredDay
+	days    []retention.ExpiredDay
 	busy    string // a partition that is being read
 	removed []string
-	sweeps  []inbox.SweptTable
+	sweeps  []retention.SweptTable
 
 	exports int
 	full    error // the error that the archive returns
@@ -48,7 +48,7 @@ func (f *fakeMaintenanceStore) leading() bool {
 	return f.leads
 }
 
-func (f *fakeMaintenanceStore) Export(context.Context, *inbox.ExpiredDay) (int, []int64, error) {
+func (f *fakeMaintenanceStore) Export(context.Context, *retention.ExpiredDay) (int, []int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.full != nil {
@@ -82,34 +82,55 @@ func (f *fakeMaintenanceStore) Tell(_ context.Context, n inbox.Notice) error {
 	return nil
 }
 
-func (f *fakeMaintenanceStore) ExpiredDays(context.Context) ([]inbox.ExpiredDay, error) {
+func (f *fakeMaintenanceStore) ExpiredDays(context.Context) ([]retention.ExpiredDay, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.days, nil
 }
 
-func (f *fakeMaintenanceStore) RemoveDay(_ context.Context, day *inbox.ExpiredDay) (int64, error) {
+func (f *fakeMaintenanceStore) RemoveDay(_ context.Context, day *retention.ExpiredDay) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if day.Partition == f.busy {
-		return 0, inbox.ErrBusy
+		return 0, retention.ErrBusy
 	}
 	f.removed = append(f.removed, fmt.Sprint(day.Partition, day.Keep))
-	f.days = slices.DeleteFunc(slices.Clone(f.days), func(d inbox.ExpiredDay) bool { return d.Partition == day.Partition })
+	f.days = slices.DeleteFunc(slices.Clone(f.days), func(d retention.ExpiredDay) bool { return d.Partition == day.Partition })
 	return 0, nil
 }
 
-func (f *fakeMaintenanceStore) SweepDay(_ context.Context, _ *inbox.ExpiredDay, sweep *inbox.Sweep) error {
+func (f *fakeMaintenanceStore) SweepDay(_ context.Context, _ *retention.ExpiredDay, sweep *retention.Sweep) error {
 	sweep.Done = true
 	return nil
 }
 
-func (f *fakeMaintenanceStore) Sweep(_ context.Context, table inbox.SweptTable, _ int, sweep *inbox.Sweep) error {
+func (f *fakeMaintenanceStore) Sweep(_ context.Context, table retention.SweptTable, _ int, sweep *retention.Sweep) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.sweeps = append(f.sweeps, table)
 	sweep.Done = true
 	return nil
+}
+
+// gauge returns the value of a gauge, or 0 if it has none. The labels' values are in the order of their names.
+func gauge(t *testing.T, registry *prometheus.Registry, name string, labels ...string) float64 {
+	t.Helper()
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, family := range families {
+		for _, metric := range family.GetMetric() {
+			var values []string
+			for _, label := range metric.GetLabel() {
+				values = append(values, label.GetValue())
+			}
+			if family.GetName() == name && slices.Equal(values, labels) {
+				return metric.GetGauge().GetValue()
+			}
+		}
+	}
+	return 0
 }
 
 // TestVacuumWaitsForSnapshots: no vacuum runs while it can't remove rows, and the metric shows the reason.
@@ -119,13 +140,15 @@ func TestVacuumWaitsForSnapshots(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
 		f := &fakeMaintenanceStore{start: time.Now(), leads: true}
-		v := NewVacuum(VacuumConfig{Store: f, Teller: f, Leading: f.leading, Registerer: prometheus.NewRegistry()})
+		registry := prometheus.NewRegistry()
+		v := retention.NewVacuum(retention.VacuumConfig{Store: f, Tell: f.Tell, Leading: f.leading, Registerer: registry})
 		go func() { _ = v.Run(ctx) }()
 		at := func(minute float64, vacuumed int, held time.Duration) {
 			t.Helper()
 			time.Sleep(time.Until(f.start.Add(time.Duration(minute * float64(time.Minute)))))
 			synctest.Wait()
-			if got := testutil.ToFloat64(v.held); f.vacuumed != vacuumed || got != held.Seconds() {
+			got := gauge(t, registry, "inboxd_snapshot_held_seconds")
+			if f.vacuumed != vacuumed || got != held.Seconds() {
 				t.Errorf("after %g minutes there were %d vacuums, and a snapshot is held for %g s; want %d and %s", minute,
 					f.vacuumed, got, vacuumed, held)
 			}
@@ -144,8 +167,8 @@ func TestVacuumWaitsForSnapshots(t *testing.T) {
 }
 
 // expiredDay returns a removable day in January: m1 for messages, o1 for a ledger.
-func expiredDay(name string) inbox.ExpiredDay {
-	day := inbox.ExpiredDay{Table: inbox.MessageTable, Partition: name, Day: time.Date(2026, 1, int(name[1]-'0'), 0, 0, 0,
+func expiredDay(name string) retention.ExpiredDay {
+	day := retention.ExpiredDay{Table: retention.MessageTable, Partition: name, Day: time.Date(2026, 1, int(name[1]-'0'), 0, 0, 0,
 		0, time.UTC), Whole: true, Attached: true}
 	if name[0] == 'o' {
 		day.Table = "outcome"
@@ -164,7 +187,8 @@ func TestRetentionHoldsLedgers(t *testing.T) {
 		for _, name := range []string{"m3", "m4", "o1", "o2", "o4"} {
 			f.days = append(f.days, expiredDay(name))
 		}
-		r := NewRetention(RetentionConfig{Store: f, Leading: f.leading, JobDays: 1, Registerer: prometheus.NewRegistry()})
+		registry := prometheus.NewRegistry()
+		r := retention.NewRunner(retention.Config{Store: f, Leading: f.leading, JobDays: 1, Registerer: registry})
 		go func() { _ = r.Run(ctx) }()
 		after := func(d time.Duration, want ...string) {
 			t.Helper()
@@ -177,14 +201,14 @@ func TestRetentionHoldsLedgers(t *testing.T) {
 		after(time.Minute)
 		f.change(func() { f.leads = true })
 		after(time.Minute, "m4[]", "o1[]")
-		if n := testutil.ToFloat64(r.held.WithLabelValues(inbox.MessageTable, "read")); n != 1 {
+		if n := gauge(t, registry, "inboxd_retention_held", "read", retention.MessageTable); n != 1 {
 			t.Errorf("%g days are held since they are read, want 1", n)
 		}
 		f.change(func() { f.busy = "" })
 		after(time.Hour, "m4[]", "o1[]", "m3[]", "o2[]", "o4[]")
-		if want := []inbox.SweptTable{
-			inbox.SweptKeys, inbox.SweptSent, inbox.SweptLookup, inbox.SweptStates, inbox.SweptLate,
-			inbox.SweptMoves, inbox.SweptSkips, inbox.SweptJobs,
+		if want := []retention.SweptTable{
+			retention.SweptKeys, retention.SweptSent, retention.SweptLookup, retention.SweptStates, retention.SweptLate,
+			retention.SweptMoves, retention.SweptSkips, retention.SweptJobs,
 		}; !slices.Equal(f.sweeps, want) {
 			t.Errorf("swept %q, want %q: the audit is kept for ever", f.sweeps, want)
 		}
@@ -200,9 +224,10 @@ func TestRetentionArchivesFirst(t *testing.T) {
 		defer stop()
 		f := &fakeMaintenanceStore{
 			leads: true, full: errors.New("the disk is full"),
-			days: []inbox.ExpiredDay{expiredDay("m1"), expiredDay("o1")},
+			days: []retention.ExpiredDay{expiredDay("m1"), expiredDay("o1")},
 		}
-		r := NewRetention(RetentionConfig{Store: f, Archiver: f, Leading: f.leading, Registerer: prometheus.NewRegistry()})
+		registry := prometheus.NewRegistry()
+		r := retention.NewRunner(retention.Config{Store: f, Archiver: f, Leading: f.leading, Registerer: registry})
 		go func() { _ = r.Run(ctx) }()
 		for _, hour := range []struct {
 			full    error
@@ -224,7 +249,7 @@ func TestRetentionArchivesFirst(t *testing.T) {
 			if f.exports != hour.exports || !slices.Equal(f.removed, hour.removed) {
 				t.Errorf("after an hour with %+v there were %d exports, and %q is removed", hour, f.exports, f.removed)
 			}
-			if hour.held != "" && testutil.ToFloat64(r.held.WithLabelValues(inbox.MessageTable, hour.held)) != 1 {
+			if hour.held != "" && gauge(t, registry, "inboxd_retention_held", hour.held, retention.MessageTable) != 1 {
 				t.Errorf("the metric doesn't say that a day is held: %s", hour.held)
 			}
 		}
@@ -247,12 +272,12 @@ func (s *slowPages) page() {
 	s.done.Add(1)
 }
 
-func (s *slowPages) RemoveDay(context.Context, *inbox.ExpiredDay) (int64, error) {
+func (s *slowPages) RemoveDay(context.Context, *retention.ExpiredDay) (int64, error) {
 	s.page()
 	return 0, nil
 }
 
-func (s *slowPages) Sweep(_ context.Context, _ inbox.SweptTable, _ int, sweep *inbox.Sweep) error {
+func (s *slowPages) Sweep(_ context.Context, _ retention.SweptTable, _ int, sweep *retention.Sweep) error {
 	s.page()
 	sweep.Done = true
 	return nil
@@ -261,8 +286,9 @@ func (s *slowPages) Sweep(_ context.Context, _ inbox.SweptTable, _ int, sweep *i
 func TestRetentionRunsOnePageAtATime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := &slowPages{t: t, fakeMaintenanceStore: &fakeMaintenanceStore{leads: true, days: make([]inbox.ExpiredDay, 3)}}
-		r := NewRetention(RetentionConfig{Store: s, Leading: s.leading, Registerer: prometheus.NewRegistry()})
+		f := &fakeMaintenanceStore{leads: true, days: make([]retention.ExpiredDay, 3)}
+		s := &slowPages{t: t, fakeMaintenanceStore: f}
+		r := retention.NewRunner(retention.Config{Store: s, Leading: s.leading, Registerer: prometheus.NewRegistry()})
 		go func() { _ = r.Run(t.Context()) }()
 		time.Sleep(time.Minute)
 		if n := s.done.Load(); n != 3+5 {

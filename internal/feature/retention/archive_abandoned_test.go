@@ -1,4 +1,4 @@
-package archive_test
+package retention_test
 
 import (
 	"encoding/json"
@@ -17,25 +17,24 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
-	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/part/archive"
+	"github.com/inboxd/inboxd/internal/feature/retention"
 )
 
 // export archives a day whose files are large enough for a multipart upload.
 func export(t *testing.T, place string) {
 	t.Helper()
-	a, err := archive.Open(place)
+	a, err := retention.OpenArchive(place)
 	if err != nil {
 		t.Fatal(err)
 	}
 	store := &fakeStore{}
 	for _, body := range bodies() {
-		store.messages = append(store.messages, &inbox.ArchivedMessage{
+		store.messages = append(store.messages, &retention.ArchivedMessage{
 			Source: "shop", Row: json.RawMessage(`{}`), Outcomes: json.RawMessage(`[]`), Body: body,
 		})
 	}
-	day := &inbox.ExpiredDay{Day: time.Date(2026, 1, 31, 0, 0, 0, 0, time.UTC)}
-	if _, _, err := (&archive.Exporter{Store: store, Archive: a}).Export(t.Context(), day); err != nil {
+	day := &retention.ExpiredDay{Day: time.Date(2026, 1, 31, 0, 0, 0, 0, time.UTC)}
+	if _, _, err := (&retention.Exporter{Store: store, Archive: a}).Export(t.Context(), day); err != nil {
 		t.Fatal(err)
 	}
 }
