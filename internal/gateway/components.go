@@ -263,8 +263,8 @@ func (g *Gateway) openLeader(context.Context) error {
 	vacuum := retention.NewVacuum(retention.VacuumConfig{
 		Store: db, Tell: g.db.Tell, Leading: lead.Leading, Registerer: g.registry, Logger: log,
 	})
-	monitor := leader.NewMonitor(leader.MonitorConfig{
-		Store: watched, Snapshots: g.snapshots, Assess: g.openWatcher(), Leading: g.whileActive(lead.Leading),
+	monitor := health.NewMonitor(health.MonitorConfig{
+		Store: watched, Snapshot: g.snapshots.Current, Assess: g.openWatcher(), Leading: g.whileActive(lead.Leading),
 		Registerer: g.registry, Logger: log,
 	})
 	g.components = append(g.components, lead.Run, monitor.Run, runner.Run, erasures.Run, remover.Run, vacuum.Run)

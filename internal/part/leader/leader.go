@@ -1,5 +1,5 @@
 // Package leader runs the background work that only one instance should do. The instance that owns the leader lease
-// releases expired claims, creates and drops partitions, counts backlogs and assesses health.
+// releases expired claims, creates partitions and counts backlogs. Features run their own tasks while Leading is true.
 //
 // Each outbox elects its own leader, using the same Lease and Reclaimer types.
 package leader

@@ -1,4 +1,4 @@
-package leader
+package health_test
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -84,8 +85,8 @@ func (m *monitored) Tell(_ context.Context, notice inbox.Notice) error {
 // run starts a Monitor, which ends with the test.
 func (m *monitored) run(t *testing.T) {
 	m.records, m.registry = map[inbox.Subject]inbox.HealthRecord{}, prometheus.NewRegistry()
-	monitor := NewMonitor(MonitorConfig{
-		Store: m, Snapshots: m, Leading: func() bool { return true }, Registerer: m.registry,
+	monitor := health.NewMonitor(health.MonitorConfig{
+		Store: m, Snapshot: m.Current, Leading: func() bool { return true }, Registerer: m.registry,
 		Assess: func(_ *inbox.Snapshot, v *inbox.Vitals) []inbox.Assessment {
 			a := inbox.Assessment{HandlerID: books.ID, Name: books.Name}
 			_ = m.do("", func() {
@@ -176,7 +177,7 @@ func TestMonitorShowsUnknownWithoutMeasurements(t *testing.T) {
 		m.run(t)
 		for _, step := range [][2]string{{"", "healthy"}, {"Vitals", "unknown"}} {
 			_ = m.do("", func() { m.fails = step[0] })
-			time.Sleep(2 * assessAtLeast) // of the bubble's clock
+			time.Sleep(20 * time.Second) // two of the longest intervals, by the bubble's clock
 			families, err := m.registry.Gather()
 			if shown := fmt.Sprint(families); err != nil || !strings.Contains(shown, `"`+step[1]+`"`) {
 				t.Errorf("the metrics are %s, %v; want the state %s", shown, err, step[1])
@@ -196,7 +197,7 @@ func TestMonitorAssessesAFailedCollection(t *testing.T) {
 			{"", ""},
 		} {
 			_ = m.do("", func() { m.fails = step.fails })
-			time.Sleep(2 * outdatedAfter) // of the bubble's clock
+			time.Sleep(90 * time.Second) // two turns that time out, by the bubble's clock
 			_ = m.do("", func() {
 				if m.unroutedError != step.want {
 					t.Errorf("%q: UnroutedError = %q, want %q", step.fails, m.unroutedError, step.want)

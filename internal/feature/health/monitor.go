@@ -1,4 +1,4 @@
-package leader
+package health
 
 import (
 	"context"
@@ -20,7 +20,8 @@ type MonitorStore interface {
 	CollectUnrouted(ctx context.Context, from inbox.UnroutedCursor) (inbox.UnroutedCursor, error)
 	Vitals(ctx context.Context, within *inbox.Reach) (*inbox.Vitals, error)
 	SaveHealth(ctx context.Context, changed []inbox.HealthRecord, deleted []inbox.Subject) error
-	Teller
+	// Tell sends a notice to operators. Sending the same notice again is harmless.
+	Tell(ctx context.Context, notice inbox.Notice) error
 }
 
 // The Monitor's intervals. Attempts are reported within 5 s, so a recovery is visible within 30 s.
@@ -32,8 +33,8 @@ const (
 
 // MonitorConfig configures a Monitor. All fields except Logger are required.
 type MonitorConfig struct {
-	Store     MonitorStore
-	Snapshots Snapshots
+	Store    MonitorStore
+	Snapshot func() *inbox.Snapshot
 	// Assess computes the health of all sources and handlers in the snapshot.
 	Assess     func(*inbox.Snapshot, *inbox.Vitals) []inbox.Assessment
 	Leading    func() bool // reports whether this instance is the leader
@@ -71,7 +72,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 
 func (m *Monitor) turn(ctx context.Context) error {
 	errCollect := m.collectUnrouted(ctx)
-	snapshot := m.cfg.Snapshots.Current()
+	snapshot := m.cfg.Snapshot()
 	vitals, err := m.cfg.Store.Vitals(ctx, nil)
 	if err != nil {
 		m.metrics.show(unknown(snapshot))
