@@ -2,7 +2,7 @@
 //
 //	payment provider ──▶ inboxd with func:books ──outbox──▶ inboxd ──▶ shipping, a service
 //
-// The program has all commands of inboxd. It is a module of its own, as yours is. main_test.go runs it.
+// The program has all commands of inboxd. It is a module of its own, as yours is. e2e/embedded tests it.
 package main
 
 import (

@@ -3,28 +3,19 @@ package main
 import (
 	"bytes"
 	"context"
+	"crypto/hmac"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"net/http"
 	"time"
 
 	"golang.org/x/sync/errgroup"
-
-	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/providers"
 )
 
 // collect simulates the payment provider. It sends a webhook for each order, and retries until it gets a 2xx. It sends
 // some webhooks twice, as providers do.
 func (s *stage) collect(ctx context.Context, orders int) error {
-	catalog, err := providers.Embedded()
-	if err != nil {
-		return err
-	}
-	stripe, err := catalog.Configure(&inbox.Source{Provider: "stripe", Secrets: []inbox.Secret{stripeSecret}})
-	if err != nil {
-		return err
-	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(8)
 	for order := 1; order <= orders; order++ {
@@ -37,11 +28,7 @@ func (s *stage) collect(ctx context.Context, orders int) error {
 		}
 		group.Go(func() error {
 			for sent := 0; sent < times; {
-				signed, err := stripe.Sign(providers.Draft{Body: event, Now: time.Now()})
-				if err != nil {
-					return err
-				}
-				if s.post(ctx, signed) {
+				if s.post(ctx, event) {
 					sent++
 				} else if err := pause(ctx); err != nil {
 					return err
@@ -53,13 +40,22 @@ func (s *stage) collect(ctx context.Context, orders int) error {
 	return group.Wait()
 }
 
+// sign returns the header Stripe-Signature for an event that is sent now.
+func sign(event []byte) string {
+	now := time.Now().Unix()
+	mac := hmac.New(sha256.New, []byte(stripeSecret))
+	fmt.Fprintf(mac, "%d.%s", now, event)
+	return fmt.Sprintf("t=%d,v1=%x", now, mac.Sum(nil))
+}
+
 // post reports whether the request was answered 2xx.
-func (s *stage) post(ctx context.Context, signed *providers.Request) bool {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.public+"/in/payments", bytes.NewReader(signed.Body))
+func (s *stage) post(ctx context.Context, event []byte) bool {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.public+"/in/payments", bytes.NewReader(event))
 	if err != nil {
 		return false
 	}
-	request.Header = signed.Header
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Stripe-Signature", sign(event))
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return false
