@@ -42,7 +42,7 @@ WHERE m.oid = to_regclass('inbox_message') AND m.relkind = 'p'`
 )
 
 // Find returns the objects of the migrations that the database has applied. A name that only a pending migration has
-// isn't inboxd's yet. If the role may not read the applied migrations, all of them count.
+// isn't inboxd's yet. If the role may not read the applied migrations, all names count, also the dropped ones.
 func (in *Inventory) Find(ctx context.Context, db Querier) (Installed, error) {
 	found := Installed{Private: true}
 	var versionReadable bool
@@ -52,7 +52,7 @@ func (in *Inventory) Find(ctx context.Context, db Querier) (Installed, error) {
 	if errors.Is(err, pgx.ErrNoRows) {
 		return Installed{}, nil
 	}
-	version := int64(never - 1)
+	var version int64
 	if err == nil && versionReadable {
 		err = db.QueryRow(ctx, readVersion, pgx.QueryExecModeExec).Scan(&version)
 	}
@@ -60,7 +60,8 @@ func (in *Inventory) Find(ctx context.Context, db Querier) (Installed, error) {
 		return Installed{}, err
 	}
 	for _, o := range in.objects {
-		if o.created <= version && version < o.dropped {
+		exists := o.created <= version && version < o.dropped
+		if exists || !versionReadable {
 			names = append(names, o.name)
 		}
 	}
