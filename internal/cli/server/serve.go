@@ -19,7 +19,6 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/internal/part/doctor"
 	"github.com/inboxd/inboxd/internal/part/postgres"
-	"github.com/inboxd/inboxd/providers"
 )
 
 // ServeCommand is `inboxd serve`.
@@ -68,7 +67,7 @@ func dropNewKeyAdvice(e *zerolog.Event, _ zerolog.Level, message string) {
 
 // MigrateCommand is `inboxd migrate`.
 type MigrateCommand struct {
-	Up     MigrateUp     `cmd:"" help:"Apply pending database migrations. This is safe while instances are running."`
+	Up     MigrateUp     `cmd:"" help:"Apply pending database migrations. Instances of the previous release can keep running."`
 	Status migrateStatus `cmd:"" help:"List applied and pending migrations. Exits with status 1 if any is pending."`
 }
 
@@ -77,13 +76,9 @@ type MigrateUp struct{ cli.DatabaseFlags }
 
 // Run applies the pending migrations, and warns of unexpected privileges.
 func (cmd *MigrateUp) Run(ctx context.Context, c *cli.IO) error {
-	u := upgrade{url: cmd.DatabaseURL, sheets: providers.Embedded, say: func(wait string) { fmt.Fprintln(c.Err, wait) }}
-	warnings, err := u.run(ctx)
-	if err != nil {
+	u := upgrade{url: cmd.DatabaseURL, say: func(wait string) { fmt.Fprintln(c.Err, wait) }}
+	if err := u.run(ctx); err != nil {
 		return err
-	}
-	for _, warning := range warnings {
-		fmt.Fprintln(c.Err, "warning:", warning)
 	}
 	db, err := postgres.Open(ctx, cmd.DatabaseURL, 1)
 	if err != nil {

@@ -130,16 +130,12 @@ func (s *start) serveIfSlow() (stop func() bool) {
 func (s *start) migrate(ctx context.Context) error {
 	stop := s.serveIfSlow()
 	defer stop()
-	warnings, err := upgrade{
-		url: s.cmd.DatabaseURL, sheets: s.cmd.Catalog, say: func(wait string) { s.log.Warn().Msg(wait) },
+	return upgrade{
+		url: s.cmd.DatabaseURL, say: func(wait string) { s.log.Warn().Msg(wait) },
 		// An empty database has no source whose webhooks could be accepted. Its migrations often take some seconds, and a
 		// script that sets it up expects its first request to wait for them.
 		isEmpty: func() { s.isEmpty = stop() },
 	}.run(ctx)
-	for _, warning := range warnings {
-		s.log.Warn().Msg(warning)
-	}
-	return err
 }
 
 // awaitDatabase runs the instance during an outage. It returns false if ctx is done before the outage ends.

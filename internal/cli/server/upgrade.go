@@ -7,31 +7,27 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/inboxd/inboxd/internal/core/sourcekeys"
 	"github.com/inboxd/inboxd/internal/feature/migrationwait"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/part/postgres"
-	"github.com/inboxd/inboxd/providers"
 )
 
 // upgrade applies the pending migrations.
 type upgrade struct {
 	url     string
-	sheets  func() (*providers.Catalog, error)
 	say     func(wait string) // gets what a long migration waits for
 	isEmpty func()            // is called if the database has no tables yet; may be nil
 }
 
-// run returns what the operator must know while older instances run.
-func (u upgrade) run(ctx context.Context) (warnings []string, err error) {
+func (u upgrade) run(ctx context.Context) error {
 	var before int64
 	readSchema := func() (err error) {
 		before, err = appliedSchema(ctx, u.url)
 		return err
 	}
 	if err := u.watch(ctx, migrationwait.AnyCause, readSchema); err != nil {
-		return nil, err
+		return err
 	}
 
 	causes := migrationwait.AnyCause
@@ -41,29 +37,7 @@ func (u upgrade) run(ctx context.Context) (warnings []string, err error) {
 			u.isEmpty()
 		}
 	}
-	if err := u.watch(ctx, causes, func() error { return postgres.Migrate(ctx, u.url) }); err != nil {
-		return nil, err
-	}
-
-	changed := sourcekeys.ChangedSince(before)
-	if changed == sourcekeys.Plain {
-		return nil, nil
-	}
-	catalog, err := u.sheets()
-	if err != nil {
-		return nil, err
-	}
-	db, err := postgres.Open(ctx, u.url, 1)
-	if err != nil {
-		return nil, err
-	}
-	defer db.Close()
-	sources, err := db.Sources(ctx)
-	if err != nil {
-		return nil, err
-	}
-	handlers, err := db.Handlers(ctx)
-	return sourcekeys.UpgradeWarnings(changed, catalog, sources, handlers), err
+	return u.watch(ctx, causes, func() error { return postgres.Migrate(ctx, u.url) })
 }
 
 // watch runs a step, and says what it waits for. The watcher connects only if the step is slow, and has disconnected

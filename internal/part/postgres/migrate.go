@@ -56,6 +56,8 @@ SELECT set_config('lock_timeout', CASE WHEN to_regclass('delivery') IS NULL THEN
 // nothing behind and runs again. A database that a newer release has migrated is left unchanged, because the previous
 // release must still run on it.
 //
+// If the schema is older than the previous release's and instances are running, Migrate refuses and changes nothing.
+//
 // The migration lock belongs to a session, so Migrate refuses to work through a pooler that shares sessions.
 func Migrate(ctx context.Context, url string) error { return migrate(ctx, url, migrations.FS) }
 
@@ -77,6 +79,12 @@ func migrate(ctx context.Context, url string, files fs.FS) error {
 	}
 	err = withConn(ctx, db.DB, func(conn *pgx.Conn) error { return objects.CheckNamesFree(ctx, conn) })
 	if _, taken := errors.AsType[*dbobjects.TakenError](err); taken {
+		return err
+	} else if err != nil {
+		return explainFailure(ctx, db.DB, err)
+	}
+	err = withConn(ctx, db.DB, func(conn *pgx.Conn) error { return checkStopped(ctx, conn, stoppedAfter) })
+	if _, running := errors.AsType[*runningError](err); running {
 		return err
 	} else if err != nil {
 		return explainFailure(ctx, db.DB, err)
