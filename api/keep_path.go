@@ -30,7 +30,7 @@ func openURLWarnings(before, after *inbox.Source) []string {
 	switch old := before.PathToken(); {
 	case before.KeepPath && !after.KeepPath:
 		return []string{"A URL with a further path now gets 404, also that of an open payment. " +
-			"Stored messages keep their paths, but a release before 0.4.4 now delivers them without."}
+			"Stored messages keep their paths."}
 	case !before.KeepPath && after.KeepPath && after.PathToken() == "":
 		return []string{"All that follows " + inbox.SourcePath(after.Name) + " is now stored and passed on. If the " +
 			"provider still sends a path token that you have removed, refuse further paths, and restore the token first."}

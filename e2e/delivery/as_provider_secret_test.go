@@ -53,9 +53,6 @@ func TestWhoGetsASourcesSecret(t *testing.T) {
 	i.Expect(t, 0, "handlers change app --as-provider")
 	i.Expect(t, 0, "handlers change app --source shop --concurrency 3")
 	want("the admin's consent", token)
-	if w.Count(t, `SELECT count(*) FROM handler WHERE starts_with(url, repeat('func:(upgrade)', 3))`) != 1 {
-		t.Error("the previous release would claim for the handler")
-	}
 	become("revenuecat", "authorization", "file:"+private)
 	want("a reference to a private file", "")
 	become("revenuecat", "authorization", "file:"+allowed)

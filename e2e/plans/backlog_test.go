@@ -90,7 +90,6 @@ var searches = []string{
 	"claimed_at > statement_",   // for claims with a time in the future
 	"min(claimed_at)",           // for the oldest claim, whose outcome may still commit
 	"ROWS WITH TIES",            // for a page of the latest outcomes
-	"ORDER BY turn_urgent",      // for the lanes that 0.4.1 has queued
 	"$1 AND review_at <= now()", // for a page of due lanes, past the locked ones
 }
 

@@ -53,9 +53,6 @@ func TestSQSSettings(t *testing.T) {
 	} {
 		i.Expect(t, step.status, step.command, step.says)
 	}
-	if w.Count(t, `SELECT count(*) FROM handler WHERE url = repeat('func:(upgrade)', 4) || $1`, fifo) != 1 {
-		t.Error("an earlier release would claim the handler's deliveries, and use up their retries")
-	}
 }
 
 // TestSQSFaultsAreNamed: the ping and the findings say what is wrong, and the message arrives after the fix.

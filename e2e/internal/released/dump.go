@@ -2,6 +2,7 @@
 package released
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,6 +36,21 @@ WHERE relnamespace = 'public'::regnamespace AND relkind IN ('r', 'p') AND NOT re
 	return rows
 }
 
+// converted changes a row of a dump, the JSON was, as migration 99 does. It omits what that drops or sets to a new time
+// or version.
+var converted = map[string]string{
+	"snapshot_version": `was - 'version'`,
+	"handler_turn":     `was - '{message,given_at,accepted_types}'::text[]`,
+	"handler": `
+CASE WHEN starts_with(was ->> 'url', 'func:(upgrade)')
+     THEN (was - 'version') || jsonb_build_object('url', replace(was ->> 'url', 'func:(upgrade)', '')) ELSE was END`,
+	"delivery": `
+(was - '{chances,latest_key}'::text[]) ||
+CASE WHEN was ->> 'type_hash' IS NULL THEN '{}' ELSE '{"type_hash": 1}' END::jsonb`,
+	"lane": `
+CASE WHEN was ->> 'review_at' IS NULL THEN was ELSE was - '{review_at,turn_order,turn_urgent}'::text[] END`,
+}
+
 // MigrateDump restores a dump, migrates it, and checks that each row keeps its values. It returns the database's URL
 // and the original rows. Each table must have rows, except the named ones.
 func MigrateDump(t *testing.T, file string, empty ...string) (string, map[string][]string) {
@@ -55,9 +71,10 @@ func MigrateDump(t *testing.T, file string, empty ...string) (string, map[string
 			t.Errorf("the dump has no row of %s", table)
 		}
 		var lost []string
+		want := cmp.Or(converted[table], "was")
 		query := `
 SELECT was FROM unnest($1::jsonb[]) AS was
-WHERE NOT EXISTS (SELECT FROM ` + pgx.Identifier{table}.Sanitize() + ` AS t WHERE to_jsonb(t) @> was)`
+WHERE NOT EXISTS (SELECT FROM ` + pgx.Identifier{table}.Sanitize() + ` AS t WHERE to_jsonb(t) @> (` + want + `))`
 		found, _ := pool.Query(t.Context(), query, rows)
 		if lost, err = pgx.CollectRows(found, pgx.RowTo[string]); err != nil || len(lost) > 0 {
 			t.Errorf("%d of %d rows of %s are not as they were: %v", len(lost), len(rows), table, err)

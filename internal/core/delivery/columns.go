@@ -10,8 +10,8 @@ type ColumnRule struct {
 	Tolerated string
 }
 
-// ColumnRules is invariant (m) of postgres/diagnosis. Invariant (b) covers the columns of a claim. The columns
-// probes_left, chances and latest_key are unused, and type_hash may be set in any status.
+// ColumnRules is invariant (m) of postgres/diagnosis. Invariant (b) covers the columns of a claim. The column
+// probes_left is unused, and type_hash may be set in any status.
 var ColumnRules = []ColumnRule{{
 	Text:      "a probe is in a lane, and is PENDING or PROCESSING",
 	Condition: `probe_until IS NULL OR ordering_key IS NOT NULL AND status IN ('PENDING', 'PROCESSING')`,

@@ -42,7 +42,7 @@ WITH result AS (
         next_retry_time = CASE WHEN ` + failureParks + ` OR d.probe_until IS NOT NULL THEN 'infinity'
                                ELSE ` + retryTime + ` END,
         resume_at = CASE WHEN d.probe_until IS NOT NULL THEN ` + retryTime + ` END,
-        probe_until = NULL, probes_left = NULL, woken = NULL, excused = nullif(r.excused, false),
+        probe_until = NULL, woken = NULL, excused = nullif(r.excused, false),
         last_failure = CASE WHEN NOT r.excused THEN r.failure END,
         asked_until = CASE WHEN NOT r.excused THEN now() + r.asked END,
         first_failed_at = CASE WHEN NOT r.excused THEN coalesce(d.first_failed_at, now()) END,

@@ -166,7 +166,7 @@ var storedTimes = map[string]string{
 	"delivery.resume_at":       "",
 	"lane.review_at":           "",
 	"lane.spaced_until":        "",
-	"lane.turn_order":          "only 0.4.1 sets it",
+	"lane.turn_order":          "it is unused",
 }
 
 func TestTheResetKnowsEveryTime(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// seen is the type_hash of a delivery that the rules have seen. 0.4.1 stores a hash of the message's type there, and
-	// gives 0 a special meaning. The indexes of failed deliveries begin with the column, so all get the same value.
+	// seen is the type_hash of a delivery that the rules have seen. The indexes of failed deliveries begin with the
+	// column, so all get the same value.
 	seen = `1`
 
 	// isOutdated compares states as supersede_rules.go does.

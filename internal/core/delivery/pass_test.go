@@ -13,6 +13,7 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
+	"github.com/inboxd/inboxd/migrations"
 )
 
 func TestPassRejected(t *testing.T) {
@@ -331,7 +332,7 @@ func TestDeliveriesOfAnEarlierRelease(t *testing.T) {
 	a.store("a1", "b1", "b2", "b3")
 	a.Exec(t, `
 UPDATE delivery SET claim_seq = nextval('claim_fence'), first_failed_at = now() - interval '1 h', last_class = 'status',
-                    last_failed_at = now() - interval '1 min', last_response_status = 500, chances = 3 WHERE id <= 2;
+                    last_failed_at = now() - interval '1 min', last_response_status = 500 WHERE id <= 2;
 UPDATE delivery SET status = 'FAILED', ordering_key = NULL, next_retry_time = now() + interval '1 h' WHERE id = 1;
 UPDATE delivery SET status = 'WAITING', next_retry_time = 'infinity', resume_at = now() + interval '1 h' WHERE id = 2;
 UPDATE delivery SET status = 'PENDING', next_retry_time = now(), probe_until = now() + interval '1 min', probes_left = 2
@@ -396,7 +397,7 @@ WHERE relname LIKE 'delivery%'`
 	}
 }
 
-// TestLanesThatWaitForTheTurn: 0.4.1 has queued the lanes, and nothing else would review them before their retry.
+// TestLanesThatWaitForTheTurn: 0.4.1 has queued the lanes, and only the migration has them reviewed before their retry.
 func TestLanesThatWaitForTheTurn(t *testing.T) {
 	a := newPassingApp(t)
 	a.backoff.Base = time.Hour
@@ -405,6 +406,11 @@ func TestLanesThatWaitForTheTurn(t *testing.T) {
 UPDATE delivery SET first_failed_at = now() - interval '2 h', next_retry_time = now() + interval '1 h',
                     resume_at = NULL, type_hash = (ARRAY [-7, 1, 7])[(id + 1) / 2] WHERE status = 'FAILED';
 UPDATE lane SET review_at = 'infinity', turn_urgent = true, turn_order = now()`)
+	migration, err := migrations.FS.ReadFile("00099_drop_unused.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	a.Exec(t, string(migration))
 	a.wait(retries.SampleEvery)
 	a.want("a2 b2 c2")
 }

@@ -23,7 +23,7 @@ WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 	// handler's queue, because it would expire behind a backlog. One that waits for the spacing keeps its time.
 	moveDeliveries = `
 UPDATE delivery AS d
-SET status = g.status, resume_at = g.resume_at, probe_until = g.probe_until, probes_left = NULL,
+SET status = g.status, resume_at = g.resume_at, probe_until = g.probe_until,
     claim_seq = CASE WHEN g.status = 'MANUAL_REQUIRED' THEN nextval('claim_fence') ELSE d.claim_seq END,
     next_retry_time = CASE WHEN g.probe_until IS NULL OR g.at > now() THEN coalesce(g.at, 'infinity')
                            ELSE least(g.at, (
@@ -37,7 +37,7 @@ WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 	planLanes = `
 UPDATE lane AS l
 SET head = g.head, next = least(l.next, l.head, g.head), review_at = g.review_at, untried = nullif(g.untried, 0),
-    passed_by = nullif(g.passed_by, 0), turn_order = NULL
+    passed_by = nullif(g.passed_by, 0)
 FROM unnest((SELECT @handlers::bigint[]), (SELECT @sources::bigint[]), (SELECT @keys::text[]),
             (SELECT @heads::bigint[]), (SELECT @review_at::timestamptz[]), (SELECT @untried::bigint[]),
             (SELECT @passed_by::bigint[]))

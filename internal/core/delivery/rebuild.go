@@ -46,7 +46,7 @@ WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 WITH parked AS (
     UPDATE delivery AS d
     SET status = 'MANUAL_REQUIRED', next_retry_time = 'infinity', claim_seq = nextval('claim_fence'),
-        resume_at = NULL, probe_until = NULL, probes_left = NULL, last_class = 'late', last_response_status = 0,
+        resume_at = NULL, probe_until = NULL, last_class = 'late', last_response_status = 0,
         last_error = 'not sent: a fault of inboxd held it back, and the handler has since accepted the later message '
                      || g.passed_by || '. Retry the delivery to send it out of order, or discard it'` + givenMembers + `
     RETURNING d.*

@@ -14,7 +14,7 @@ const recordReleased = `
 UPDATE delivery AS d
 SET status = CASE WHEN d.probe_until IS NOT NULL THEN 'WAITING' WHEN d.retry_count = 0 THEN 'PENDING' ELSE 'FAILED' END,
     next_retry_time = CASE WHEN d.probe_until IS NULL THEN now() ELSE 'infinity' END,
-    probe_until = NULL, probes_left = NULL,
+    probe_until = NULL,
     claim_token = NULL, claimed_at = NULL, lease_until = NULL, owner = NULL
 FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @tokens::uuid[]))
      AS r (id, handler_id, token)

@@ -9,7 +9,7 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-const endProbe = `probe_until = NULL, probes_left = NULL`
+const endProbe = `probe_until = NULL`
 
 // waitAgain makes a PENDING or FAILED delivery d wait in its lane. It keeps its retry time.
 const waitAgain = `status = 'WAITING', next_retry_time = 'infinity', ` + endProbe + `,

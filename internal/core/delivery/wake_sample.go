@@ -38,9 +38,7 @@ SELECT DISTINCT ON (` + restsSince + `, id) ` + rowColumns + ` FROM (
 	// that an earlier release has recorded.
 	markUnseen = `
 WITH locked AS MATERIALIZED (
-    SELECT d.* FROM ((` + failedAtHandler + ` AND type_hash IS NULL` + firstPage + `) UNION ALL
-                     (` + failedAtHandler + ` AND type_hash < ` + seen + firstPage + `) UNION ALL
-                     (` + failedAtHandler + ` AND type_hash > ` + seen + firstPage + `)) AS g
+    SELECT d.* FROM (` + failedAtHandler + ` AND type_hash IS NULL` + firstPage + `) AS g
     CROSS JOIN LATERAL (
         SELECT id, handler_id, source_id, ordering_key FROM delivery WHERE id = g.id AND handler_id = g.handler_id
         LIMIT 1 FOR UPDATE SKIP LOCKED
@@ -56,13 +54,6 @@ WITH locked AS MATERIALIZED (
 UPDATE delivery AS d SET type_hash = ` + seen + `
 FROM locked AS g WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id`
 )
-
-// markQueued asks for a review of the lanes that 0.4.1 has queued, because it let only one pass at a time.
-const markQueued = `
-WITH lanes AS MATERIALIZED (
-    SELECT handler_id, source_id, ordering_key FROM lane WHERE handler_id = @handler AND turn_order IS NOT NULL
-    ORDER BY turn_urgent DESC, turn_order LIMIT (SELECT @page::integer) FOR UPDATE SKIP LOCKED
-)` + markLanes
 
 // findRested returns deliveries that may be woken, sorted by their latest failure.
 func findRested(ctx context.Context, pool pg.Pool, handler int64, page int) ([]ruleRow, error) {
@@ -80,8 +71,8 @@ func wakeLatest(ctx context.Context, pool pg.Pool, handler int64, most int) erro
 	return err
 }
 
-// sample wakes the samples of a handler with pass_rejected. It first marks a page of the failures and lanes that the
-// rules haven't seen. It returns the number of deliveries that it has changed.
+// sample wakes the samples of a handler with pass_rejected. It first marks a page of the failures that the rules
+// haven't seen. It returns the number of deliveries that it has changed.
 func sample(ctx context.Context, pool pg.Pool, handler int64, page int) (n int, err error) {
 	defer func() {
 		if err != nil {
@@ -91,7 +82,6 @@ func sample(ctx context.Context, pool pg.Pool, handler int64, page int) (n int, 
 
 	err = pg.KeepPlans(ctx, pool, func(batch *pgx.Batch) {
 		args := pgx.StrictNamedArgs{"handler": handler, "page": page}
-		batch.Queue(markQueued, args)
 		batch.Queue(markUnseen, args).Exec(func(tag pgconn.CommandTag) error {
 			n = int(tag.RowsAffected())
 			return nil

@@ -226,8 +226,7 @@ INSERT INTO audit (actor, token_id, action, object, source_id, message, reason, 
 SELECT @actor, @token, @action, id::text, source_id, id, @reason, @note, @after::jsonb
 FROM target ORDER BY target.id`
 
-	releaseRequests = `UPDATE quarantine SET held = false WHERE id = ANY (@ids) AND held`
-	deleteRequests  = `
+	deleteRequests = `
 WITH gone AS (DELETE FROM quarantine WHERE id = ANY (@ids) RETURNING id, source_id, refused_for, received_at)
 INSERT INTO audit (actor, token_id, action, object, source_id, reason, note, before)
 SELECT @actor, @token, @action, id::text, source_id, @reason, @note,
@@ -261,11 +260,7 @@ func (e *eraser) deleteRequests(ctx context.Context, tx pgx.Tx) error {
 	if len(e.report.Quarantined) == 0 {
 		return nil
 	}
-	args := pgx.StrictNamedArgs{"ids": e.report.Quarantined}
-	if _, err := tx.Exec(ctx, releaseRequests, pg.Planned, args); err != nil {
-		return err
-	}
-	args["action"] = string(inbox.QuarantineDelete)
+	args := pgx.StrictNamedArgs{"ids": e.report.Quarantined, "action": string(inbox.QuarantineDelete)}
 	_, err := tx.Exec(ctx, deleteRequests, pg.Planned, pg.WithActor(e.by, args))
 	return err
 }

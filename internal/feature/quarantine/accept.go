@@ -277,10 +277,6 @@ func (a *acceptance) leaveQuarantine(ctx context.Context, tx pgx.Tx, differs []i
 			}
 		}
 	}
-	for _, statement := range []string{releaseHeld, deleteQuarantined} {
-		if _, err := tx.Exec(ctx, statement, pgx.StrictNamedArgs{"id": a.id}); err != nil {
-			return err
-		}
-	}
-	return nil
+	_, err := tx.Exec(ctx, deleteQuarantined, pgx.StrictNamedArgs{"id": a.id})
+	return err
 }

@@ -23,8 +23,7 @@ FROM quarantine AS q JOIN source AS s ON s.id = q.source_id
 WHERE q.id = ANY (@ids) AND q.` + isRefused + ` AND ` + isWithinRetention + `
 ORDER BY q.id FOR UPDATE OF q SKIP LOCKED`
 
-	releaseAllHeld = `UPDATE quarantine SET held = false WHERE id = ANY (@ids) AND held`
-	deleteAll      = `DELETE FROM quarantine WHERE id = ANY (@ids)`
+	deleteAll = `DELETE FROM quarantine WHERE id = ANY (@ids)`
 )
 
 // errUnusual rolls back a transaction of AcceptTogether.
@@ -100,10 +99,8 @@ func (db *DB) storeTogether(
 		return nil, errUnusual
 	}
 
-	for _, statement := range []string{releaseAllHeld, deleteAll} {
-		if _, err := tx.Exec(ctx, statement, pg.Planned, ids); err != nil {
-			return nil, err
-		}
+	if _, err := tx.Exec(ctx, deleteAll, pg.Planned, ids); err != nil {
+		return nil, err
 	}
 
 	var entries []acceptedMessage

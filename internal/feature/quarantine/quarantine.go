@@ -312,11 +312,7 @@ func (db *DB) scanQuarantined(row pgx.CollectableRow) (*inbox.Quarantined, error
 	return &q, nil
 }
 
-const (
-	// A trigger prevents deleting a held row, to protect it from releases that don't know the column. So clear it first.
-	releaseHeld       = `UPDATE quarantine SET held = false WHERE id = @id AND held`
-	deleteQuarantined = `DELETE FROM quarantine WHERE id = @id RETURNING source_id, refused_for, received_at`
-)
+const deleteQuarantined = `DELETE FROM quarantine WHERE id = @id RETURNING source_id, refused_for, received_at`
 
 // auditedQuarantined is a request that leaves the quarantine, as the audit log shows it.
 type auditedQuarantined struct {
@@ -331,9 +327,6 @@ func (db *DB) DeleteQuarantined(ctx context.Context, by inbox.Actor, id int64) e
 			source int64
 			was    auditedQuarantined
 		)
-		if _, err := tx.Exec(ctx, releaseHeld, pgx.StrictNamedArgs{"id": id}); err != nil {
-			return err
-		}
 		row := tx.QueryRow(ctx, deleteQuarantined, pgx.StrictNamedArgs{"id": id})
 		if err := row.Scan(&source, &was.RefusedFor, &was.ReceivedAt); err != nil {
 			return err

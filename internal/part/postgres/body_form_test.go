@@ -44,8 +44,15 @@ func TestHandlerOfBatchesIsHiddenFromEarlierReleases(t *testing.T) {
 	if h, err := f.Handler(t.Context(), "books"); err != nil || h.URL != stored.URL {
 		t.Errorf("this release reads %+v, %v; want the URL %s", h, err, stored.URL)
 	}
-	f.Exec(t, `UPDATE handler SET body_form = 'item'`)
-	if url := f.Texts(t, `SELECT url FROM handler`)[0]; url != stored.URL {
-		t.Errorf("with body_form item, earlier releases read the URL %s, want %s", url, stored.URL)
+	f.Exec(t, `UPDATE handler SET url = $1`, "func:(upgrade)"+stored.URL) // as 0.4.7 writes it back
+	if url := f.Texts(t, `SELECT url FROM handler`)[0]; url != strings.Repeat("func:(upgrade)", 6)+stored.URL {
+		t.Errorf("after a change by 0.4.7, the URL is %s, want it hidden", url)
+	}
+	for _, change := range []string{`as_provider = true`, `transform = '{}'`, `body_form = 'item', check_answer = true`} {
+		f.Exec(t, `UPDATE handler SET as_provider = false, transform = ''`)
+		f.Exec(t, `UPDATE handler SET `+change)
+		if url := f.Texts(t, `SELECT url FROM handler`)[0]; url != stored.URL {
+			t.Errorf("with %s, 0.4.7 reads the URL %s, want %s", change, url, stored.URL)
+		}
 	}
 }

@@ -64,42 +64,41 @@ func TestAlertURLIsSealed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	check := func(when, name, column string) {
+	const masked = "https://chat.example/***"
+	check := func(when, name string) {
 		t.Helper()
 		h, err := db.Handler(t.Context(), name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if h.URL != "https://chat.example/***" || db.ResolveHandler(h).URL != alertURL {
+		if h.URL != masked || db.ResolveHandler(h).URL != alertURL {
 			t.Errorf("%s, %s shows %s and uses %s", when, name, h.URL, db.ResolveHandler(h).URL)
 		}
 		const stored = `SELECT count(*) FROM handler AS h WHERE name = $1 AND url = $2 AND h::text NOT LIKE '%horse%'`
-		if f.Value(t, stored, name, column) != 1 {
-			t.Errorf("%s, the row of %s has the secret, or its url isn't %s", when, name, column)
+		if f.Value(t, stored, name, masked) != 1 {
+			t.Errorf("%s, the row of %s has the secret, or its url isn't %s", when, name, masked)
 		}
 	}
-	// Earlier releases claim nothing for a function that they don't have.
-	const hidden = "func:(upgrade)https://chat.example/***"
 	for name, format := range map[string]inbox.Format{"oncall": inbox.FormatSlack, "plain": ""} {
 		if err := db.CreateHandler(t.Context(), storetest.Operator, alertHandler(name, format)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	check("when it is new", "oncall", hidden)
+	check("when it is new", "oncall")
 	setFormat("plain", inbox.FormatTeams)
-	check("with a new format", "plain", hidden)
+	check("with a new format", "plain")
 
 	if _, err := open(next+","+old).Rekey(t.Context(), storetest.Operator); err != nil {
 		t.Fatal(err)
 	}
 	db = open(next)
-	check("with a new key", "oncall", hidden)
+	check("with a new key", "oncall")
 	_, err := f.Pool.Exec(t.Context(), `UPDATE handler SET url = 'https://x.example' WHERE name = 'oncall'`)
 	if err == nil {
-		t.Error("an earlier release can store an unencrypted URL")
+		t.Error("an unencrypted URL can be stored")
 	}
 	setFormat("oncall", "")
-	check("without its format", "oncall", "https://chat.example/***")
+	check("without its format", "oncall")
 	if err := db.DeleteHandler(t.Context(), storetest.Operator, "plain", true); err != nil {
 		t.Error(err)
 	}

@@ -11,9 +11,8 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// hiddenPrefix precedes the stored URL of a handler whose bodies inboxd builds. Earlier releases would send the
-// message's own body, and the prefix keeps them from claiming for the handler. The trigger hide_handler adds it, and
-// repeats it for the settings of later releases.
+// hiddenPrefix precedes the stored URL of a handler that needs a batch of one. 0.4.7 would send it a bare item, and the
+// prefix keeps that release from claiming for the handler. The trigger hide_handler adds it six times.
 const hiddenPrefix = "func:(upgrade)"
 
 // withoutHiddenPrefix returns the URL in a value of handler.url.
