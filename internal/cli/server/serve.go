@@ -67,7 +67,7 @@ func dropNewKeyAdvice(e *zerolog.Event, _ zerolog.Level, message string) {
 
 // MigrateCommand is `inboxd migrate`.
 type MigrateCommand struct {
-	Up     MigrateUp     `cmd:"" help:"Apply pending database migrations. Instances of the previous release can keep running."`
+	Up     MigrateUp     `cmd:"" help:"Apply pending database migrations. The previous release can keep running."`
 	Status migrateStatus `cmd:"" help:"List applied and pending migrations. Exits with status 1 if any is pending."`
 }
 
