@@ -1,6 +1,12 @@
 // Command inboxd is the gateway, its development mode, its tools and its benchmarks. See package program.
 package main
 
-import "github.com/inboxd/inboxd/program"
+import (
+	"github.com/inboxd/inboxd/internal/lib/tracing"
+	"github.com/inboxd/inboxd/program"
+)
 
-func main() { program.Main(nil) }
+func main() {
+	tracing.OwnLibraryLog()
+	program.Main(nil)
+}

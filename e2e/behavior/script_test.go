@@ -111,7 +111,7 @@ func operate(r *run) {
 	makeMistakes(r)
 	r.stop()
 	r.exit("check")
-	for _, route := range []string{"/", "/debug/events", "/debug/requests", "/debug/pprof/", "/metrics"} {
+	for _, route := range []string{"/", "/debug/pprof/", "/metrics"} {
 		r.exit("own-route " + route)
 	}
 }

@@ -93,14 +93,16 @@ func TestReadmeDev(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The clone has only the main package. A workspace supplies the others, so the build cache applies to them.
+	// The clone has only the main package. A workspace supplies the others, so the build cache applies to them. The
+	// module's path is below inboxd's, so that the main package may import internal ones.
 	d := rig.NewDeveloper(t).With("INBOXD_DATABASE_URL=", "INBOXD_LISTEN=127.0.0.1:0", "INBOXD_ADMIN_LISTEN=127.0.0.1:0",
 		"GOWORK=", "GOFLAGS=-buildvcs=false")
 	d.Dir = rig.DevDir(t)
 	if err := os.CopyFS(filepath.Join(d.Dir, "cmd/inboxd"), os.DirFS("../../cmd/inboxd")); err != nil {
 		t.Fatal(err)
 	}
-	d.With("REPOSITORY="+repository).Expect(t, 0, `go mod init clone && go work init . "$REPOSITORY"`)
+	const setUp = `go mod init github.com/inboxd/inboxd/clone && go work init . "$REPOSITORY"`
+	d.With("REPOSITORY="+repository).Expect(t, 0, setUp)
 
 	shell := exec.CommandContext(t.Context(), "sh", "-c", "exec "+readmeDev)
 	shell.Dir = d.Dir
