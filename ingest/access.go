@@ -15,10 +15,10 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/network"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/lib/spans"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 	"github.com/inboxd/inboxd/providers"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // access contains the checks that a request must pass before its body is read.

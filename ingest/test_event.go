@@ -12,8 +12,8 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/providers"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // Test sends a sample event to a source as if the provider had sent it. The request is signed with the source's first

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/providers/keys"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // compiler is the state that the compiled parts of a Verifier share.

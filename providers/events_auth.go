@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/providers/keys"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // authSpec says how the API key authenticates a request. Exactly one way is set.

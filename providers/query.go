@@ -10,7 +10,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/queryremark"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // queryRules say which parameters of a request's query are stored, compared and put into a derived id.

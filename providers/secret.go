@@ -12,7 +12,7 @@ import (
 	"unicode"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // secretSpec is a sheet's description of a secret.

@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/providers/keys"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // Draft is the input of Sign.

@@ -7,7 +7,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/inboxd/inboxd/internal/lib/envfile"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // EnvFileFlag belongs to the commands that need the server's settings. They don't read it: LoadEnvFile does.

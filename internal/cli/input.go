@@ -13,7 +13,7 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/inboxd/inboxd/internal/gateway"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // ReadSecrets returns the secrets in the files (- is standard input), followed by the references. Secrets are never

@@ -15,8 +15,8 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/part/postgres"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // databaseVariable sets --database-url.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/lib/profile"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // StoredLogin is a URL and a token that come from a profile or from a running `inboxd dev`.

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 
 	"github.com/inboxd/inboxd/internal/lib/owned"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/lib/seal"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // ReadKeys returns the keys in a file that was written by MakeKeys or by an operator.

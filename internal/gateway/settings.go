@@ -24,11 +24,11 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
 	"github.com/inboxd/inboxd/internal/lib/network"
 	"github.com/inboxd/inboxd/internal/lib/poolshare"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/lib/webhookid"
 	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/providers"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // DatabaseSettings locate the database.

@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/providers"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // Vector is one request and its verdict.

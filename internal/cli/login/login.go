@@ -20,7 +20,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/lib/profile"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // Command is `inboxd login`.

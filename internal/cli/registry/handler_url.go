@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/alert"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // toFileFlag gives a handler's URL without showing it in the shell's history or the list of processes.

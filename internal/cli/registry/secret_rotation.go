@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/messages"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // sourceSecretsCommand manages the secrets of a source.

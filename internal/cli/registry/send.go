@@ -16,9 +16,9 @@ import (
 	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/mocksecret"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/providers"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // SendCommand is `inboxd send`.

@@ -19,8 +19,8 @@ import (
 	"github.com/inboxd/inboxd/internal/cli/status"
 	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/lib/shell"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // SourcesCommand is `inboxd sources`.

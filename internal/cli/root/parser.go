@@ -13,7 +13,7 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/bench"
 	"github.com/inboxd/inboxd/internal/cli/usage"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // NewParser returns the command-line parser. It calls exit when a flag such as --help has done all the work.

@@ -14,9 +14,9 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/part/postgres"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // SecretsCommand accesses the database directly, because encryption keys are server settings and not part of the API.

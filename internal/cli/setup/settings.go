@@ -23,8 +23,8 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/alert"
 	"github.com/inboxd/inboxd/internal/lib/envfile"
 	"github.com/inboxd/inboxd/internal/lib/owned"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/lib/seal"
-	"github.com/inboxd/inboxd/providers/saved"
 )
 
 // The settings file, the folder and the user of deploy/systemd/inboxd.service.

@@ -16,8 +16,8 @@ import (
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // Position is a line of a file. Line is 0 for the whole file.
@@ -174,7 +174,7 @@ func (r *reader) fail(line int, format string, args ...any) {
 
 // decodeText returns UTF-8 with line feeds and without a byte order mark.
 func (r *reader) decodeText(content []byte) []byte {
-	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), content) // replaces invalid UTF-16, never fails
+	text := saved.Text(content)
 	// Files that were concatenated have a byte order mark at the start of a line. Old Mac files end lines with CR.
 	text = []byte(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)))
 	text = bytes.TrimSuffix(bytes.ReplaceAll(text, []byte("\n\ufeff"), []byte("\n")), []byte("\x1a"))

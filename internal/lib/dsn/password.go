@@ -1,7 +1,6 @@
 package dsn
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/lib/dberr"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // Password returns the password that is valid now. It is safe for concurrent use, and its errors contain no password.
@@ -118,9 +118,9 @@ func (b *limitedBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// password returns the content without a byte order mark and a line ending.
+// password returns the content as text, without its line ending.
 func (b *limitedBuffer) password(setting string) (string, error) {
-	text := strings.TrimRight(string(bytes.TrimPrefix(b.content, []byte("\ufeff"))), "\r\n")
+	text := strings.TrimRight(string(saved.Text(b.content)), "\r\n")
 	problem := ""
 	switch {
 	case b.exceeded:

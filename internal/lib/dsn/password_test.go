@@ -34,6 +34,23 @@ func TestRefresh(t *testing.T) {
 	want("first", os.Remove(file))
 }
 
+func TestPasswordFileEncodings(t *testing.T) {
+	t.Parallel()
+	for name, content := range map[string]string{
+		"UTF-8":                        "p\u00e4ss\n",
+		"UTF-8 with a byte order mark": "\ufeffp\u00e4ss\r\n",
+		"UTF-16 from PowerShell":       "\xff\xfep\x00\xe4\x00s\x00s\x00\r\x00\n\x00",
+	} {
+		file := filepath.Join(t.TempDir(), "password")
+		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := dsn.PasswordFile("the file", file)(t.Context()); got != "p\u00e4ss" || err != nil {
+			t.Errorf("%s: the password is %q, %v", name, got, err)
+		}
+	}
+}
+
 // TestPasswordCommandRunsAlone: concurrent connections don't start concurrent commands, and a caller that has given
 // up leaves no error behind.
 func TestPasswordCommandRunsAlone(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/dsn"
-	"github.com/inboxd/inboxd/providers/saved"
+	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 // Store is the outbox of one source, in PostgreSQL or MySQL. Its errors wrap those of package inbox and say what the
