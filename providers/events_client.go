@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/lib/retryafter"
 )
 
 const (
@@ -208,18 +210,15 @@ func requestedPause(header http.Header, now time.Time) time.Duration {
 			text = header.Get(prefix + "Reset")
 		}
 	}
-	// RFC 9110, section 10.2.3, has seconds and dates. GitHub's reset is a Unix time in seconds, and Apple's Retry-After
-	// is one in milliseconds.
-	var until time.Time
-	switch number, err := strconv.ParseFloat(text, 64); {
-	case err != nil:
-		until, _ = http.ParseTime(text) // the zero time asks for no pause
+
+	pause := retryafter.Parse(text, now)
+
+	// GitHub's reset is a Unix time in seconds, and Apple's Retry-After is one in milliseconds.
+	switch number, _ := strconv.ParseFloat(text, 64); {
 	case number >= 1e12:
-		until = time.UnixMilli(int64(min(number, maxUnix*1000)))
+		pause = time.UnixMilli(int64(min(number, maxUnix*1000))).Sub(now)
 	case number >= 1e9:
-		until = time.Unix(int64(min(number, maxUnix)), 0)
-	case number > 0:
-		until = now.Add(time.Duration(number * float64(time.Second)))
+		pause = time.Unix(int64(min(number, maxUnix)), 0).Sub(now)
 	}
-	return min(max(until.Sub(now), 0), maxRetryAfter)
+	return min(max(pause, 0), maxRetryAfter)
 }

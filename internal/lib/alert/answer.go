@@ -2,8 +2,9 @@ package alert
 
 import (
 	"net/http"
-	"strconv"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/lib/retryafter"
 )
 
 // Answer is the meaning of a service's response.
@@ -38,10 +39,8 @@ func (s *Service) Judge(status int, header http.Header, body []byte, now time.Ti
 
 	switch a.Status {
 	case http.StatusTooManyRequests:
-		a.Wait = max(a.Wait, seconds(header.Get("Retry-After")))
-		if at, err := http.ParseTime(header.Get("Retry-After")); err == nil {
-			a.Wait = max(a.Wait, min(at.Sub(now), maxWait))
-		}
+		asked := retryafter.Parse(header.Get("Retry-After"), now)
+		a.Wait = max(a.Wait, min(asked, maxWait))
 		if a.Wait == 0 {
 			a.Wait = defaultWait
 		}
@@ -60,10 +59,5 @@ func (s *Service) Judge(status int, header http.Header, body []byte, now time.Ti
 
 const replaceURL = "Create a new webhook, and make it the handler's URL"
 
-// seconds parses a number of seconds, which may have a fraction. It returns 0 for an invalid one, and at most maxWait.
-func seconds(text string) time.Duration {
-	if n, err := strconv.ParseFloat(text, 64); err == nil && n > 0 {
-		return time.Duration(min(n, maxWait.Seconds()) * float64(time.Second))
-	}
-	return 0
-}
+// seconds reads another field that has seconds, as Retry-After does. It returns at most maxWait.
+func seconds(text string) time.Duration { return min(retryafter.Parse(text, time.Now()), maxWait) }

@@ -2,15 +2,14 @@ package forward
 
 import (
 	"io"
-	"math"
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/internal/lib/retryafter"
 )
 
 // judge reads the handler's response and sets the verdict, error and retry delay in r. token is the OAuth 2 token that
@@ -112,7 +111,7 @@ func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox
 	}
 
 	if resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable {
-		asked = retryAfter(resp.Header.Get("Retry-After"), now)
+		asked = retryafter.Parse(resp.Header.Get("Retry-After"), now)
 	}
 	if asked > 0 {
 		r.AskedFor = min(asked, h.Backoff.Cap)
@@ -129,25 +128,6 @@ func askedWait(h *inbox.Handler, asked time.Duration) string {
 		wait = "over " + h.Backoff.Cap.String()
 	}
 	return "; its Retry-After asks for " + wait
-}
-
-// retryAfter parses a Retry-After value, either seconds or a date (RFC 9110 section 10.2.3), and returns the delay. It
-// returns 0 if the value is invalid or the date is in the past.
-func retryAfter(value string, now time.Time) time.Duration {
-	if value != "" && strings.Trim(value, "0123456789") == "" {
-		seconds, err := strconv.ParseInt(value, 10, 64)
-		if err != nil || seconds > int64(math.MaxInt64/time.Second) {
-			// The value overflows a Duration, so use the maximum.
-			return math.MaxInt64
-		}
-		return time.Duration(seconds) * time.Second
-	}
-
-	at, err := http.ParseTime(value)
-	if err != nil {
-		return 0
-	}
-	return max(at.Sub(now), 0)
 }
 
 // drain reads a response's body so that the connection can be reused. It returns the first keep bytes and discards up

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"math"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -461,7 +460,7 @@ func TestForwardVerdicts(t *testing.T) {
 		{"overflow of an integer", 429, strings.Repeat("9", 40), inbox.VerdictRetry, inbox.ClassStatus, time.Hour, time.Hour},
 		{"garbage", 429, "soon", inbox.VerdictRetry, inbox.ClassStatus, backoff, backoff},
 		{"negative", 429, "-5", inbox.VerdictRetry, inbox.ClassStatus, backoff, backoff},
-		{"fraction", 429, "1.5", inbox.VerdictRetry, inbox.ClassStatus, backoff, backoff},
+		{"fraction", 429, "120.5", inbox.VerdictRetry, inbox.ClassStatus, 120500 * time.Millisecond, 121 * time.Second},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
@@ -601,31 +600,6 @@ func TestTheErrorNamesRetryAfter(t *testing.T) {
 		h.Name = "shop"
 		if r := forward(t, h); r.Error != test.want {
 			t.Errorf("%s: error = %q, want %q", name, r.Error, test.want)
-		}
-	}
-}
-
-func TestRetryAfterDates(t *testing.T) {
-	t.Parallel()
-	now := time.Date(1994, 11, 6, 8, 49, 7, 0, time.UTC)
-	for _, tc := range []struct {
-		value string
-		want  time.Duration
-	}{
-		// The three forms of RFC 9110 section 5.6.7.
-		{"Sun, 06 Nov 1994 08:49:37 GMT", 30 * time.Second},
-		{"Sunday, 06-Nov-94 08:49:37 GMT", 30 * time.Second},
-		{"Sun Nov  6 08:49:37 1994", 30 * time.Second},
-		{"Sun, 06 Nov 1994 08:49:07 GMT", 0},
-		{"Sun, 06 Nov 1994 08:00:00 GMT", 0},
-		{"9223372036", 9223372036 * time.Second},
-		{"9223372037", math.MaxInt64},
-		{"", 0},
-		{"+5", 0},
-		{"5s", 0},
-	} {
-		if got := retryAfter(tc.value, now); got != tc.want {
-			t.Errorf("retryAfter(%q) = %v, want %v", tc.value, got, tc.want)
 		}
 	}
 }
