@@ -9,6 +9,8 @@ import (
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // showGaps returns the state of each source's gap check.
@@ -107,10 +109,7 @@ func exceptions(source *inbox.Source, g *inbox.GapState) string {
 		parts = append(parts, "dismissed events")
 	}
 	if n := len(g.UnnamedTypes(source)); n > 0 {
-		types := strconv.Itoa(n) + " types"
-		if n == 1 {
-			types = "1 type"
-		}
+		types := english.Plural(n, "type", "types")
 		if len(g.OtherTypes) == inbox.MaxGapTypes {
 			types = "at least " + types
 		}

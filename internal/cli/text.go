@@ -90,14 +90,6 @@ func FormatCount(c client.Count) string {
 // Percent formats a part of 1, rounded down.
 func Percent(part float64) string { return fmt.Sprintf("%d%%", int(100*part)) }
 
-// Counted formats a number with its noun in the singular or the plural.
-func Counted[N int | int64](n N, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}
-
 // DidYouMean returns a line that suggests the name closest to word, or "" if no name is close.
 func DidYouMean(word string, names []string) string {
 	best := ""

@@ -15,6 +15,8 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/lib/configfile"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 //go:generate sh -c "go run ../../../cmd/inboxd schema >../../../deploy/inboxd.schema.json"
@@ -93,7 +95,7 @@ func (cmd *Command) Run(ctx context.Context, c *cli.IO) error {
 	if hidden > 0 {
 		fmt.Fprintf(c.Err, "note: %s generated and not shown. To get one that a handler can verify with:\n"+
 			"    inboxd handlers secrets rotate NAME --overlap 0s\n",
-			cli.Counted(int64(hidden), "signing secret was", "signing secrets were"))
+			english.Plural(hidden, "signing secret was", "signing secrets were"))
 	}
 	if err == nil && cmd.DryRun && len(applied.Changes) > 0 {
 		return cli.ExitError(cli.ExitDifferences)
@@ -129,7 +131,7 @@ func discardedBy(applied client.Applied) (n int64) {
 }
 
 func deliveriesText(n int64) string {
-	return cli.Counted(n, "unfinished delivery", "unfinished deliveries")
+	return english.Plural(int(n), "unfinished delivery", "unfinished deliveries")
 }
 
 // writeApplied prints the diff and its summary.

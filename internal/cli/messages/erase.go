@@ -16,6 +16,8 @@ import (
 	"github.com/inboxd/inboxd/internal/core/filters"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/webhookid"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // messagesErase erases one message, or creates an erasure for all messages that match its filter.
@@ -213,11 +215,11 @@ func writeErasureReport(w io.Writer, r client.ErasureReport, verb string) {
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
 		fmt.Fprintf(w, "%s\t%d\t%s\n", group, len(groups[group]), someNumbers(groups[group]))
 	}
-	fmt.Fprintf(w, "%s %s, %s and %s.\n", verb, cli.Counted(erased, "message", "messages"),
-		cli.Counted(len(r.Quarantined), "quarantined request", "quarantined requests"),
-		cli.Counted(discarded, "unfinished delivery", "unfinished deliveries"))
+	fmt.Fprintf(w, "%s %s, %s and %s.\n", verb, english.Plural(erased, "message", "messages"),
+		english.Plural(len(r.Quarantined), "quarantined request", "quarantined requests"),
+		english.Plural(discarded, "unfinished delivery", "unfinished deliveries"))
 	for _, why := range slices.Sorted(maps.Keys(left)) {
-		fmt.Fprintf(w, "Would leave %s (%s). %s\n", cli.Counted(len(left[why]), "message", "messages"),
+		fmt.Fprintf(w, "Would leave %s (%s). %s\n", english.Plural(len(left[why]), "message", "messages"),
 			someNumbers(left[why]), cli.Untrusted(why))
 	}
 	if s := r.Searched; s != nil {

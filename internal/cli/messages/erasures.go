@@ -7,6 +7,8 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // ErasuresCommand is `inboxd erasures`.
@@ -103,14 +105,14 @@ func showErasure(c *cli.IO, f cli.PrintFlags, e client.Erasure) error {
 		}
 		if e.NewMatches != nil {
 			fmt.Fprintf(w, "Not erased: %s that the confirmation didn't count. Erase again to include them.\n",
-				cli.Counted(int(*e.NewMatches), "new match", "new matches"))
+				english.Plural(int(*e.NewMatches), "new match", "new matches"))
 		}
 		if len(e.NewMessages) > 0 {
 			fmt.Fprintf(w, "New messages: %s\n", someNumbers(e.NewMessages))
 		}
 		if e.Skipped != nil {
 			fmt.Fprintf(w, "Skipped: %s that had changed since the confirmation.\n",
-				cli.Counted(int(*e.Skipped), "message", "messages"))
+				english.Plural(int(*e.Skipped), "message", "messages"))
 		}
 		if e.Undecided > 0 {
 			fmt.Fprintf(w, "The expression failed on %d of the %d searched, which were not selected.\n", e.Undecided, e.Searched)

@@ -14,6 +14,8 @@ import (
 	"github.com/inboxd/inboxd/internal/core/filters"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
 	"github.com/inboxd/inboxd/internal/lib/spreadsheet"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 type messagesExport struct {
@@ -110,12 +112,12 @@ func copyMessages(write func([]byte) error, report io.Writer, read func() ([]byt
 			return fmt.Errorf("the export is incomplete: %d of %d messages have arrived", n, last.End.Messages)
 		}
 		writeSearched(report, last.End.Searched)
-		fmt.Fprintf(report, "Exported %s.\n", cli.Counted(n, "message", "messages"))
+		fmt.Fprintf(report, "Exported %s.\n", english.Plural(n, "message", "messages"))
 		return nil
 	}
 }
 
 func brokeOff(messages int, err error) error {
 	return fmt.Errorf("the export is incomplete: it broke off after %s: %w",
-		cli.Counted(messages, "message", "messages"), err)
+		english.Plural(messages, "message", "messages"), err)
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/core/filters"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // Command is `inboxd messages`.
@@ -94,7 +96,7 @@ func addSearched(all, page *client.Searched) *client.Searched {
 func writeUnsearched[N int | int64](w io.Writer, count *N, detail *string) {
 	if count != nil {
 		fmt.Fprintf(w, "%s couldn't be searched completely, and may contain the text. The first: %s.\n",
-			cli.Counted(int(*count), "body", "bodies"), cli.OrDash(detail))
+			english.Plural(int(*count), "body", "bodies"), cli.OrDash(detail))
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/core/filters"
 	"github.com/inboxd/inboxd/internal/inbox"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // An event that was parked as late could overwrite a newer state at a healthy handler. So a broad replay that would
@@ -112,6 +114,6 @@ func countLate(deliveries []client.Delivery) map[string]int {
 func HintLate(c *cli.IO, late map[string]int) {
 	for _, handler := range slices.Sorted(maps.Keys(late)) {
 		fmt.Fprintf(c.Err, "This includes %s that %s has parked as late, which can overwrite a newer state.\n",
-			cli.Counted(late[handler], "event", "events"), handler)
+			english.Plural(late[handler], "event", "events"), handler)
 	}
 }

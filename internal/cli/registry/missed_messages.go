@@ -8,6 +8,8 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/messages"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // sinceFlag is for commands after which a handler may subscribe to messages that are already stored.
@@ -66,10 +68,7 @@ func hintMissed(ctx context.Context, c *cli.IO, api *client.Client, handler stri
 }
 
 func storedMessages(plan client.JobPlan) string {
-	text := fmt.Sprintf("%d stored messages", plan.Deliveries)
-	if plan.Deliveries == 1 {
-		text = "1 stored message"
-	}
+	text := english.Plural(int(plan.Deliveries), "stored message", "stored messages")
 	if plan.AtLeast != nil {
 		text = "at least " + text
 	}

@@ -9,6 +9,10 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
+
+	"github.com/dustin/go-humanize/english"
+
+	"github.com/dustin/go-humanize"
 )
 
 type sourcesIndex struct {
@@ -34,8 +38,8 @@ func printLookupKeys(ctx context.Context, w io.Writer, api *client.Client, sourc
 	}
 	fmt.Fprintf(w, "\nLookup keys: %s\n", cli.Untrusted(strings.Join(keys, " ")))
 	i, err := client.Read[client.Indexing](api.GetIndexing(ctx, source.Name))
-	counts := fmt.Sprintf("%s, %d of them with a value", cli.Counted(int(i.Examined), "message", "messages"),
-		i.WithValues)
+	counts := fmt.Sprintf("%s, %s of them with a value", english.Plural(int(i.Examined), "message", "messages"),
+		humanize.Comma(i.WithValues))
 	switch {
 	case err != nil:
 		fmt.Fprintf(w, "The state of the indexing is unknown: %v\n", err)

@@ -20,6 +20,8 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/jsontext"
 	"github.com/inboxd/inboxd/internal/part/postgres"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // ArchiveCommand accesses the archive and the database directly. It needs no API token, because their credentials
@@ -151,7 +153,7 @@ func (cmd *archiveSelection) restore(ctx context.Context, out io.Writer, db *pos
 	}
 	rest := "the rest"
 	if len(erased) > 0 {
-		rest = cli.Counted(len(erased), "was", "were") + " erased, and the rest"
+		rest = english.Plural(len(erased), "was", "were") + " erased, and the rest"
 	}
 	_, err = fmt.Fprintf(out, "restored %d of %d messages; %s were already stored or have been received again\n",
 		restored, len(chosen), rest)

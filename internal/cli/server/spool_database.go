@@ -8,6 +8,8 @@ import (
 	"github.com/inboxd/inboxd/internal/core/copyhold"
 	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/part/postgres"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // This file has the commands that change which spools a database has.
@@ -35,7 +37,7 @@ func (cmd *spoolAdopt) Run(ctx context.Context, c *cli.IO) error {
 		return err
 	}
 	_, err = fmt.Fprintf(c.Out, "%s now belongs to this database, and has %s for it\n",
-		files.Store, cli.Counted(waiting.Requests, "request", "requests"))
+		files.Store, english.Plural(int(waiting.Requests), "request", "requests"))
 	if held := copyhold.Warning(ctx, db.Pool()); held != "" {
 		c.Warn(held)
 	}

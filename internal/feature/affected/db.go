@@ -8,6 +8,8 @@ import (
 
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // maxCounted limits each count, so that a large backlog doesn't delay a change.
@@ -34,13 +36,11 @@ func (b backlog) String() string {
 }
 
 func count(n int64, one, many string) string {
-	switch {
-	case n == 1:
-		return "1 " + one
-	case n >= maxCounted:
-		return fmt.Sprintf("at least %d %s", n, many)
+	text := english.Plural(int(n), one, many)
+	if n >= maxCounted {
+		return "at least " + text
 	}
-	return fmt.Sprintf("%d %s", n, many)
+	return text
 }
 
 const (

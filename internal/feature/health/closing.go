@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/lib/tally"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // This file writes an incident's closing notice, which says what still waits for a person.
@@ -14,7 +16,7 @@ import (
 // every closing notice a warning for days.
 func (w *Watcher) closingText(i *Incident, left, other []tally.Leftover) (text string) {
 	if more := len(left) - shownParts; more > 0 && i.Subject == installation {
-		rest := count(int64(more), "more finding waits", "more findings wait") + " for an operator."
+		rest := english.Plural(more, "more finding waits", "more findings wait") + " for an operator."
 		left = append(slices.Clone(left[:shownParts]), tally.Leftover{Text: rest, Commands: []string{doctorCommand}})
 	}
 	all := slices.Concat(left, other)
@@ -43,7 +45,7 @@ func (w *Watcher) closingText(i *Incident, left, other []tally.Leftover) (text s
 func (w *Watcher) plainEnd(i *Incident) string {
 	text := fmt.Sprintf("The incident that began at %s is over.", formatTime(i.BeganAt))
 	if i.Affected > 0 {
-		text += " At its worst it affected " + count(i.Affected, "message", "messages") + "."
+		text += " At its worst it affected " + english.Plural(int(i.Affected), "message", "messages") + "."
 	}
 
 	switch {

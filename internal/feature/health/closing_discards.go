@@ -10,6 +10,8 @@ import (
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // This file has what the notices say of a handler that was deleted.
@@ -23,7 +25,8 @@ func discarded(d tally.Discard) tally.Trouble {
 }
 
 func discardText(d tally.Discard) string {
-	return count(d.Total, "delivery was", "deliveries were") + " discarded, because the handler " + d.Handler +
+	deliveries := english.Plural(int(d.Total), "delivery was", "deliveries were")
+	return deliveries + " discarded, because the handler " + d.Handler +
 		" was deleted. You can replay them to another handler."
 }
 
@@ -68,7 +71,7 @@ func (a *Aftermath) unreplayed(ctx context.Context, d *tally.Discard) []tally.Le
 	case n == 0:
 		return nil
 	case n < min(d.Total, maxUnreplayed):
-		l.Text += " " + count(n, "of them hasn't", "of them haven't") + " been replayed yet."
+		l.Text += " " + english.Plural(int(n), "of them hasn't", "of them haven't") + " been replayed yet."
 	}
 	return []tally.Leftover{l}
 }

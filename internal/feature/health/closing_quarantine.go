@@ -12,6 +12,8 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/instant"
 	"github.com/inboxd/inboxd/internal/lib/tally"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // This file tells a source's closing notice what has become of the requests that it refused during its incident. They
@@ -89,7 +91,7 @@ func (a *Aftermath) refusedDuring(ctx context.Context, i *Incident, since time.T
 	}
 	if n := q.vanished(i, source == nil); n > 0 {
 		left = append(left, tally.Leftover{
-			Text: "inboxd has no copy of " + count(n, "request", "requests") + " that the source " + i.Name +
+			Text: "inboxd has no copy of " + english.Plural(int(n), "request", "requests") + " that the source " + i.Name +
 				" has refused since " + formatTime(instant.EarliestSet(q.CountedSince, i.BeganAt)) + ".",
 			Kind: "requests_not_kept", NeedsResend: true, Unchecked: true,
 		})
@@ -103,16 +105,16 @@ func (q *Quarantined) leftInQuarantine(i *Incident, isEnabled bool) (left []tall
 		enable := "inboxd sources change " + i.Name + " --enabled"
 		left = append(left, tally.Leftover{
 			Kind: "requests_while_disabled",
-			Text: "The quarantine has " + count(q.WhileDisabled, "request", "requests") + " that came while the source " +
-				"was disabled.",
+			Text: "The quarantine has " + english.Plural(int(q.WhileDisabled), "request", "requests") +
+				" that came while the source was disabled.",
 			Commands: []string{enable, verify + " --refused-for " + inbox.SourceDisabled},
 		})
 	}
 	if refused := q.ofProvider(i); refused > 0 {
 		left = append(left, tally.Leftover{
 			Kind: "requests_quarantined",
-			Text: "The quarantine has " + count(refused, "request", "requests") + " that the source refused during the " +
-				"incident. If they are the provider's and stay refused, let it resend them.",
+			Text: "The quarantine has " + english.Plural(int(refused), "request", "requests") +
+				" that the source refused during the incident. If they are the provider's and stay refused, let it resend them.",
 			Commands: []string{"inboxd quarantine list --source " + i.Name, verify},
 		})
 	}

@@ -143,10 +143,3 @@ func (w *Watcher) notice(
 	n.Text += w.openSteps(i.Subject, latest)
 	return n
 }
-
-func count(n int64, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return strconv.FormatInt(n, 10) + " " + many
-}

@@ -8,6 +8,8 @@ import (
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/lib/instant"
 	"github.com/inboxd/inboxd/internal/lib/tally"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // outage is a time in which no instance could use the database. The instances forget it after a minute, so the leader
@@ -62,9 +64,10 @@ func (o *outage) text() string {
 	text := fmt.Sprintf("The database was unavailable from %s to %s. ", formatTime(o.since), formatTime(o.until))
 	switch {
 	case o.spooled.Waiting > 0: // that measurement is older, so the two overlap
-		text += "At least " + count(max(o.spooled.Stored, o.spooled.Waiting), "message was", "messages were") + " spooled. "
+		spooled := max(o.spooled.Stored, o.spooled.Waiting)
+		text += "At least " + english.Plural(int(spooled), "message was", "messages were") + " spooled. "
 	case o.spooled.Stored > 0:
-		text += count(o.spooled.Stored, "message was", "messages were") + " spooled, and stored afterwards. "
+		text += english.Plural(int(o.spooled.Stored), "message was", "messages were") + " spooled, and stored afterwards. "
 	}
 	return text
 }

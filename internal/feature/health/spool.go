@@ -10,6 +10,8 @@ import (
 
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/lib/tally"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // spoolSilent is how long a spool may go unmeasured. Measuring a large one takes a minute, and so does the pause.
@@ -36,7 +38,7 @@ func SpoolStuck(s *tally.Spool, now time.Time) error {
 	}
 
 	return fmt.Errorf("%s has %s, the oldest from %s; %s",
-		s.Location, counted(s.Requests, "request"), formatTime(s.OldestAt), why)
+		s.Location, english.Plural(int(s.Requests), "request", ""), formatTime(s.OldestAt), why)
 }
 
 // emptySpoolSilent is spoolSilent for a spool that was empty, which is measured every few seconds.
@@ -57,7 +59,7 @@ func SpoolHeld(s *tally.Spool) error {
 		return nil
 	}
 	return fmt.Errorf("%s holds %s with %s for an operator",
-		s.Location, counted(s.HeldFiles, "file"), counted(s.HeldRequests, "request"))
+		s.Location, english.Plural(int(s.HeldFiles), "file", ""), english.Plural(int(s.HeldRequests), "request", ""))
 }
 
 // SpoolSpace returns an error if a folder's disk is over 90 % full, and can't take a spool of the size maxBytes.
@@ -67,13 +69,6 @@ func SpoolSpace(location string, free, used uint64, maxBytes int64) error {
 	}
 	return fmt.Errorf("the disk of the spool %s is %d %% full, and has %s free",
 		location, 100*used/(used+free), humanize.IBytes(free))
-}
-
-func counted(n int64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 const readSpoolReports = `

@@ -7,6 +7,8 @@ import (
 
 	"github.com/inboxd/inboxd/internal/lib/instant"
 	"github.com/inboxd/inboxd/internal/lib/tally"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // This file sums up the parts of the installation's incident.
@@ -33,7 +35,7 @@ func (w *Watcher) Sum(problems []Problem, shared []NamedTrouble) tally.Trouble {
 		shown = causes
 	}
 	if more := len(parts) - len(shown); more > 0 {
-		shown = append(shown, count(int64(more), "more problem is", "more problems are")+" part of this incident.")
+		shown = append(shown, english.Plural(more, "more problem is", "more problems are")+" part of this incident.")
 	}
 
 	all := tally.Trouble{
@@ -118,5 +120,5 @@ func lossText(shared []NamedTrouble) string {
 		return ""
 	}
 	return fmt.Sprintf("%s to %s got 503, so events that the provider doesn't send again are lost. ",
-		count(refused, "request", "requests"), strings.Join(sources, ", "))
+		english.Plural(int(refused), "request", "requests"), strings.Join(sources, ", "))
 }

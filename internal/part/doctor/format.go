@@ -1,23 +1,22 @@
 package doctor
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/units"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // formatCount starts a sentence with a count, such as "1 delivery waits" or "At least 200 deliveries wait".
 func formatCount(c inbox.Count, one, many string) string {
-	switch {
-	case c.AtLeast:
-		return fmt.Sprintf("At least %d %s", c.N, many)
-	case c.N == 1:
-		return "1 " + one
+	text := english.Plural(int(c.N), one, many)
+	if c.AtLeast {
+		return "At least " + text
 	}
-	return fmt.Sprintf("%d %s", c.N, many)
+	return text
 }
 
 // sentence makes text end with exactly one period, unless it ends with a question mark. The text may end with an

@@ -3,13 +3,14 @@ package postgres
 import (
 	"context"
 	"fmt"
-	"strconv"
 
 	"github.com/inboxd/inboxd/internal/core/delivery"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/feature/quarantine"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/audience"
+
+	"github.com/dustin/go-humanize/english"
 )
 
 // This file decides whether a source or handler may be deleted. A deletion and its dry run both ask it.
@@ -74,12 +75,9 @@ func checkSourceDeletion(ctx context.Context, conn pg.Conn, s *inbox.Source, dis
 }
 
 func counted(c inbox.Count, one, many string) string {
-	number := strconv.FormatInt(c.N, 10)
-	switch {
-	case c.AtLeast:
-		return "at least " + number + " " + many
-	case c.N == 1:
-		return number + " " + one
+	text := english.Plural(int(c.N), one, many)
+	if c.AtLeast {
+		return "at least " + text
 	}
-	return number + " " + many
+	return text
 }
