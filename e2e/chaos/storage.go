@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -114,19 +113,15 @@ func freePortPair() (uint16, error) {
 		if err != nil {
 			return 0, err
 		}
-		port := free.Port()
-		if port+grpcOffset >= firstEphemeral {
-			port -= grpcOffset
+
+		other := free.Port() + grpcOffset
+		if other >= firstEphemeral {
+			other = free.Port() - grpcOffset
 		}
-		if isFree(port) && isFree(port+grpcOffset) {
-			return port, nil
+		if _, err := loopback.Reserve(other); err == nil {
+			return min(free.Port(), other), nil
 		}
 	}
-}
-
-func isFree(port uint16) bool {
-	listener, err := net.Listen("tcp4", fmt.Sprint("127.0.0.1:", port))
-	return err == nil && listener.Close() == nil
 }
 
 // storageEnv has the credentials, for SeaweedFS and its clients. With them, no client asks a cloud's metadata service.

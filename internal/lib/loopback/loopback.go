@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/netip"
+	"sync"
 	"sync/atomic"
 )
 
@@ -17,25 +18,46 @@ const (
 	ports     = 22_000
 )
 
-// Each process starts at a random port and counts up, so that two processes rarely get the same port.
+// Each process starts at a random port and counts up, so that it rarely has to skip another process's ports.
 var (
 	begin = rand.Uint32N(ports)
 	given atomic.Uint32
 )
 
-// Free returns an unused address on 127.0.0.1. The address stays free, even while its server restarts, unless another
-// program binds that exact port. If no port is free, Free returns the last port's error.
-func Free() (netip.AddrPort, error) {
-	var last error
+// reservations keeps the sockets of Reserve, which the garbage collector would otherwise close.
+var reservations sync.Map
+
+// Free returns an unused address on 127.0.0.1, and reserves it as Reserve does. The address stays free, even while its
+// server restarts, unless another program binds that exact port. If no port is free, Free returns the last port's
+// error.
+func Free() (address netip.AddrPort, err error) {
 	for range ports {
 		port := firstPort + (begin+given.Add(1))%ports
-		address := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), uint16(port))
-		last = try(address.String())
-		if last == nil {
+		if address, err = Reserve(uint16(port)); err == nil {
 			return address, nil
 		}
 	}
-	return netip.AddrPort{}, fmt.Errorf("find a free port: %w", last)
+	return netip.AddrPort{}, fmt.Errorf("find a free port: %w", err)
+}
+
+// Reserve returns the address of a TCP port on 127.0.0.1, or an error if the port is in use or reserved. Until this
+// process ends, neither Reserve nor Free returns the port again, in any process.
+//
+// The reservation is a UDP socket with the same number. It leaves the TCP port to the server, and the system releases
+// it even if the process is killed.
+func Reserve(port uint16) (netip.AddrPort, error) {
+	address := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), port)
+	reservation, err := net.ListenUDP("udp4", net.UDPAddrFromAddrPort(address))
+	if err != nil {
+		return netip.AddrPort{}, err
+	}
+	if err := try(address.String()); err != nil {
+		_ = reservation.Close() // nothing was written
+		return netip.AddrPort{}, err
+	}
+
+	reservations.Store(port, reservation)
+	return address, nil
 }
 
 // try returns an error unless a server could listen on the address now.
