@@ -210,7 +210,7 @@ func (t *httpTarget) exchange(
 
 	p.auth.apply(req.Header, authorization)
 	setBody(req, out.Body)
-	upload := watchUpload(req, out.Body, &x.hooks)
+	upload := watchUpload(req, out.Body, &x.hooks, &p.uploadSteps)
 
 	resp, err := p.transport.RoundTrip(req)
 	if err != nil {
@@ -225,7 +225,7 @@ func (t *httpTarget) exchange(
 	}
 
 	if accepts(resp) {
-		upload.await(limited, h.Timeout-time.Since(started))
+		upload.await(limited, h.Timeout-time.Since(started), resp.ProtoMajor == 2)
 		if ctx.Err() != nil && !upload.complete() { // the handler may still be reading, and would lose the message
 			r.Class = inbox.ClassConnection
 			r.Error = "stopped while sending the body; the handler had already answered"

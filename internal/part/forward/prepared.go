@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -38,7 +39,8 @@ type prepared struct {
 	signers       []*signer
 	err           error // set if the handler's settings are unusable
 
-	cutOff cutOffLog
+	cutOff      cutOffLog
+	uploadSteps atomic.Uint64 // see upload
 }
 
 var errURL = errors.New("the handler's URL must be an http or https URL with a host")

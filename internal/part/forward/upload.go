@@ -25,18 +25,19 @@ const (
 type upload struct {
 	moved   chan struct{}         // signals that the client has asked for more of the body, or that outcome is set
 	outcome atomic.Pointer[error] // nil while the request is being written
+	steps   *atomic.Uint64        // counts the steps of all uploads to the handler
 }
 
 // watchUpload follows a request that has the body, and whose context has the hooks. It returns nil if the handler
-// can't answer before the body is written.
-func watchUpload(req *http.Request, body []byte, hooks *httptrace.ClientTrace) *upload {
+// can't answer before the body is written. All uploads to a handler share steps.
+func watchUpload(req *http.Request, body []byte, hooks *httptrace.ClientTrace, steps *atomic.Uint64) *upload {
 	// HTTP/2 sends the headers separately, and even a short body waits for the connection's flow control window.
 	long := len(body) > writeSize
 	if !long && req.URL.Scheme != "https" {
 		return nil
 	}
 
-	u := &upload{moved: make(chan struct{}, 1)}
+	u := &upload{moved: make(chan struct{}, 1), steps: steps}
 	gotConn := hooks.GotConn
 	hooks.GotConn = func(info httptrace.GotConnInfo) {
 		gotConn(info)
@@ -55,6 +56,7 @@ func watchUpload(req *http.Request, body []byte, hooks *httptrace.ClientTrace) *
 }
 
 func (u *upload) move() {
+	u.steps.Add(1)
 	select {
 	case u.moved <- struct{}{}:
 	default:
@@ -63,17 +65,24 @@ func (u *upload) move() {
 
 // await returns when the writing has ended, when it has made no progress for uploadStall, or when ctx ends. left is
 // the attempt's remaining time. Some of it is spared, because an unread success would become a timeout.
-func (u *upload) await(ctx context.Context, left time.Duration) {
+//
+// With HTTP/2, the steps of the handler's other uploads count as progress. They share the connection's window, and
+// net/http gives it to them in no order, so a body can wait for long while the handler reads without a pause.
+func (u *upload) await(ctx context.Context, left time.Duration, isHTTP2 bool) {
 	if u == nil || u.outcome.Load() != nil {
 		return
 	}
 
 	late := time.After(left - min(bodyTimeout, left/2))
 	for u.outcome.Load() == nil {
+		before := u.steps.Load()
 		select {
 		case <-u.moved:
 		case <-time.After(uploadStall):
-			return
+			waitsForItsTurn := isHTTP2 && u.steps.Load() != before
+			if !waitsForItsTurn {
+				return
+			}
 		case <-late:
 			return
 		case <-ctx.Done():

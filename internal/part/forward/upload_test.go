@@ -4,10 +4,13 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strconv"
 	"strings"
 	"sync"
@@ -58,12 +61,19 @@ func TestShortBodiesBesideLongOnes(t *testing.T) {
 	var sending sync.WaitGroup
 	missing := map[string]int{}
 	for i := range 60 {
-		length := []int{1 << 20, 10_000, 10_000}[i%3]
+		length := []int{256 << 10, 10_000, 10_000}[i%3]
 		missing[strconv.Itoa(length)]++
 		c, m := testMessage(strings.Repeat("x", length))
-		sending.Go(func() { f.Forward(t.Context(), handlerAt(app.url+"/text"), "shop", c, m) })
+		sending.Go(func() {
+			if r := f.Forward(t.Context(), handlerAt(app.url+"/text"), "shop", c, m); r.Verdict != inbox.VerdictDone {
+				t.Errorf("result = %s, want done", show(r))
+			}
+		})
 	}
 	sending.Wait()
+	if t.Failed() {
+		return // the app has no line for a request that didn't reach it
+	}
 	for range 60 {
 		got := app.line(t)
 		missing[got]--
@@ -72,6 +82,84 @@ func TestShortBodiesBesideLongOnes(t *testing.T) {
 		}
 	}
 }
+
+// Bodies share an HTTP/2 connection's window, and net/http gives it to them in no order. So one can wait for longer
+// than uploadStall while the app reads the others.
+func TestBodyWaitsForItsTurn(t *testing.T) {
+	t.Parallel()
+	lender := httptest.NewTLSServer(http.NotFoundHandler()) // of a certificate for 127.0.0.1
+	lender.Close()
+	roots := x509.NewCertPool()
+	roots.AddCert(lender.Certificate())
+
+	synctest.Test(t, func(t *testing.T) {
+		const parts = 20 // the app reads one a second
+		firstIsRead := make(chan struct{})
+		secondLength := make(chan int64, 1)
+		serve := func(w http.ResponseWriter, r *http.Request) {
+			_ = http.NewResponseController(w).Flush()
+			if r.Header.Get("Content-Type") == "text/second" {
+				<-firstIsRead
+				length, _ := io.Copy(io.Discard, r.Body)
+				secondLength <- length
+				return
+			}
+			for range parts {
+				time.Sleep(time.Second)
+				_, _ = io.CopyN(io.Discard, r.Body, pipedPart)
+			}
+			close(firstIsRead)
+		}
+
+		pipes := &pipeListener{conns: make(chan net.Conn)}
+		app := &http.Server{
+			Handler: http.HandlerFunc(serve), TLSConfig: &tls.Config{Certificates: lender.TLS.Certificates},
+			HTTP2: &http.HTTP2Config{MaxReceiveBufferPerStream: pipedPart},
+		}
+		go func() { _ = app.ServeTLS(pipes, "", "") }()
+		defer app.Close()
+
+		f := newForwarder(t, Config{Dial: pipes.dial, RootCAs: roots})
+		var sending sync.WaitGroup
+		for _, contentType := range []string{"text/first", "text/second"} {
+			c, m := testMessage(strings.Repeat("x", parts*pipedPart))
+			m.ContentType = contentType
+			sending.Go(func() { f.Forward(t.Context(), handlerAt("https://127.0.0.1"), "shop", c, m) })
+			synctest.Wait() // the second uses the first one's connection
+		}
+		sending.Wait()
+
+		if got := <-secondLength; got != parts*pipedPart {
+			t.Errorf("the app got %d bytes of the second body, want %d", got, parts*pipedPart)
+		}
+	})
+}
+
+// pipeListener connects a client and a server in memory, for tests with a fake clock.
+type pipeListener struct {
+	conns chan net.Conn // closed by Close
+}
+
+func (l *pipeListener) dial(context.Context, string, string) (net.Conn, error) {
+	near, far := net.Pipe()
+	l.conns <- far
+	return near, nil
+}
+
+func (l *pipeListener) Accept() (net.Conn, error) {
+	conn, ok := <-l.conns
+	if !ok {
+		return nil, net.ErrClosed
+	}
+	return conn, nil
+}
+
+func (l *pipeListener) Close() error {
+	close(l.conns)
+	return nil
+}
+
+func (*pipeListener) Addr() net.Addr { return &net.TCPAddr{} }
 
 func TestAppAcceptsWithoutReading(t *testing.T) {
 	t.Parallel()
