@@ -193,7 +193,7 @@ func TestDevPrintsNextSteps(t *testing.T) {
 	runDevOnce(t, dir)
 }
 
-// The demonstration's forged event is no trouble, neither at once nor after its counts have been reported.
+// The demonstration's forged event is no trouble, neither at once nor after it has reached the quarantine.
 func TestDevStartsHealthy(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
@@ -202,12 +202,15 @@ func TestDevStartsHealthy(t *testing.T) {
 	_, lines := devProcess(t, d.Dir, "--database-url", w.URL)
 	for lines.Scan() && !strings.HasPrefix(lines.Text(), "Press Ctrl-C") {
 	}
-	for _, table := range []string{"quarantine", "tally"} {
-		rig.Eventually(t, "the forged event is in "+table, func() bool {
-			return w.Count(t, `SELECT count(*) FROM `+table) > 0
-		})
-		d.Expect(t, 0, "inboxd sources list", "healthy")
+	if w.Count(t, `SELECT count(*) FROM tally WHERE source_id <> 0 AND in_a_row = 0`) == 0 {
+		t.Error("dev hasn't reported that a request was accepted after the forged one")
 	}
+	d.Expect(t, 0, "inboxd sources list", "healthy")
+
+	rig.Eventually(t, "the forged event is in the quarantine", func() bool {
+		return w.Count(t, `SELECT count(*) FROM quarantine`) > 0
+	})
+	d.Expect(t, 0, "inboxd sources list", "healthy")
 }
 
 func TestDevHidesThePassword(t *testing.T) {

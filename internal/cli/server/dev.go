@@ -359,8 +359,11 @@ func (d *dev) demonstrate(ctx context.Context, cfg *gateway.Config) error {
 		return err
 	}
 	d.log("final status      message " + first.Message + " is DONE at " + demoHandler)
-	// Until these counts are stored, health sees only the forgery. After a failure, the task's next run stores them.
+
+	// Until these tasks have run, health may see the forgery but not the duplicate after it: in the quarantine, or in a
+	// report from between the two. After a failure, a task's next run stores the counts.
 	_ = d.tasks.RunNow(step, "request_counts")
+	_ = d.tasks.RunNow(step, "report")
 	return nil
 }
 

@@ -19,7 +19,7 @@ func (db *DB) QuarantineDifferent(ctx context.Context, batch ...inbox.Quarantine
 		if err != nil {
 			return err
 		}
-		stored, err := db.quarantine(ctx, tx, unknown)
+		stored, err := db.quarantine(ctx, tx, unknown, 0.0)
 		if err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package quarantine
 import (
 	"context"
 	"crypto/sha256"
+	"database/sql/driver"
 	"fmt"
 	"math"
 	"strconv"
@@ -33,8 +34,8 @@ const maxNumbers = 1000
 const insertQuarantine = `
 INSERT INTO quarantine (id, numbers, source_id, received_at, refused_for, client, method, query, headers, sealed, body,
                         different_from, difference, held)
-SELECT n.numbers[1], n.numbers, i.source_id, now() - i.waited, i.refused_for, i.client, i.method, i.query, i.headers,
-       i.sealed, i.body, i.different_from::bigint[], i.difference, i.held
+SELECT n.numbers[1], n.numbers, i.source_id, now() - i.waited - make_interval(secs => @unsent::float8), i.refused_for,
+       i.client, i.method, i.query, i.headers, i.sealed, i.body, i.different_from::bigint[], i.difference, i.held
 FROM unnest(@source_ids::bigint[], @waited::interval[], @items::integer[], @refused_for::text[], @clients::text[],
             @methods::text[], @queries::text[], @headers::bytea[], @sealed::text[], @bodies::bytea[],
             @different_from::text[], @differences::bytea[], @held::boolean[])
@@ -49,11 +50,17 @@ RETURNING source_id, difference`
 // Quarantine stores refused requests. Without an encryption key their heads are not stored, so the requests can be
 // viewed but not verified again.
 func (db *DB) Quarantine(ctx context.Context, batch []inbox.Quarantined) error {
-	if _, err := db.quarantine(ctx, db.pool, batch); err != nil {
+	if _, err := db.quarantine(ctx, db.pool, batch, secondsSince(time.Now())); err != nil {
 		return fmt.Errorf("quarantine %d requests: %w", len(batch), pg.MapError(err))
 	}
 	return nil
 }
+
+// secondsSince is an argument that pgx evaluates when it sends the statement. So it includes the wait for a
+// connection, after which now() is later by as much.
+type secondsSince time.Time
+
+func (s secondsSince) Value() (driver.Value, error) { return time.Since(time.Time(s)).Seconds(), nil }
 
 // dedupKey is the unique key of the requests that are stored only once.
 type dedupKey struct {
@@ -62,8 +69,10 @@ type dedupKey struct {
 }
 
 // quarantine returns the keys of the requests that it stored. A repeated request with a different body is stored only
-// once.
-func (db *DB) quarantine(ctx context.Context, conn pg.Conn, batch []inbox.Quarantined) (map[dedupKey]bool, error) {
+// once. unsent is the number of seconds from the store's call to the database's now().
+func (db *DB) quarantine(
+	ctx context.Context, conn pg.Conn, batch []inbox.Quarantined, unsent any,
+) (map[dedupKey]bool, error) {
 	sealed := make([]*string, len(batch))
 	for i := range batch {
 		if db.keys.Empty() {
@@ -86,6 +95,7 @@ func (db *DB) quarantine(ctx context.Context, conn pg.Conn, batch []inbox.Quaran
 		"headers":     pg.Column(batch, func(q *inbox.Quarantined) []byte { return pg.OrEmpty(q.Headers) }),
 		"bodies":      pg.Column(batch, func(q *inbox.Quarantined) []byte { return pg.OrEmpty(q.Body) }),
 		"sealed":      sealed,
+		"unsent":      unsent,
 
 		"different_from": pg.Column(batch, func(q *inbox.Quarantined) *string { return differentFrom(q.Differences) }),
 		"differences":    pg.Column(batch, func(q *inbox.Quarantined) []byte { return dedupHash(q) }),
