@@ -11,7 +11,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/inboxd/inboxd/internal/lib/jsontext"
+	"github.com/inboxd/inboxd/internal/lib/safejson"
 )
 
 // PrintFlags selects the output format.
@@ -38,7 +38,7 @@ func ApplyOutputFlag(node *kong.Node) error {
 // Show prints document as JSON if --json is set. Otherwise it calls table, and aligns the tab-separated columns.
 func (f *PrintFlags) Show(c *IO, document any, table func(w io.Writer)) error {
 	if f.JSON {
-		encoder := json.NewEncoder(jsontext.Escaping(c.Out))
+		encoder := json.NewEncoder(safejson.Escaping(c.Out))
 		encoder.SetIndent("", "  ")
 		encoder.SetEscapeHTML(false)
 		return encoder.Encode(document)

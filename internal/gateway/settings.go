@@ -21,9 +21,9 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/egress"
-	"github.com/inboxd/inboxd/internal/lib/jsontext"
 	"github.com/inboxd/inboxd/internal/lib/network"
 	"github.com/inboxd/inboxd/internal/lib/poolshare"
+	"github.com/inboxd/inboxd/internal/lib/safejson"
 	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/lib/webhookid"
@@ -392,7 +392,7 @@ func (f *Settings) Logger(w io.Writer) zerolog.Logger {
 	if err != nil {
 		level = zerolog.InfoLevel
 	}
-	return zerolog.New(zerolog.SyncWriter(jsontext.Escaping(w))).Level(level).With().Timestamp().Logger()
+	return zerolog.New(zerolog.SyncWriter(safejson.Escaping(w))).Level(level).With().Timestamp().Logger()
 }
 
 // newOwner returns a unique name for this instance. The name shows the host and the process ID.

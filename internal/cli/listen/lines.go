@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/lib/jsontext"
+	"github.com/inboxd/inboxd/internal/lib/safejson"
 )
 
 // lineOutput is the output of listen without a terminal. Events go to standard output, and everything else goes to
@@ -64,7 +64,7 @@ func (l *lineOutput) check(err error) {
 }
 
 func (l *lineOutput) encode(line any) {
-	encoder := json.NewEncoder(jsontext.Escaping(l.io.Out))
+	encoder := json.NewEncoder(safejson.Escaping(l.io.Out))
 	encoder.SetEscapeHTML(false)
 	l.check(encoder.Encode(line))
 }

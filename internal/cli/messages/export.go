@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/core/filters"
-	"github.com/inboxd/inboxd/internal/lib/jsontext"
+	"github.com/inboxd/inboxd/internal/lib/safejson"
 	"github.com/inboxd/inboxd/internal/lib/spreadsheet"
 
 	"github.com/dustin/go-humanize/english"
@@ -42,7 +42,7 @@ func (cmd *messagesExport) Run(ctx context.Context, c *cli.IO, api *client.Clien
 	if cmd.Format == client.ExportCSV {
 		return copyCSV(c.WriteBody, c.Err, response.Body)
 	}
-	return copyExport(jsontext.Escaping(c.Out), c.Err, response.Body)
+	return copyExport(safejson.Escaping(c.Out), c.Err, response.Body)
 }
 
 // copyExport copies JSON Lines.

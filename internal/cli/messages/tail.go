@@ -8,7 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/lib/jsontext"
+	"github.com/inboxd/inboxd/internal/lib/safejson"
 )
 
 // TailCommand is `inboxd tail`.
@@ -26,7 +26,7 @@ func (cmd *TailCommand) Run(ctx context.Context, c *cli.IO, api *client.Client) 
 	params := client.TailParams{
 		Source: cmd.Source, Handler: cmd.Handler, MessageType: cmd.Type, Status: cmd.Status, Since: cmd.Since,
 	}
-	lines := json.NewEncoder(jsontext.Escaping(c.Out))
+	lines := json.NewEncoder(safejson.Escaping(c.Out))
 	lines.SetEscapeHTML(false)
 	warn := func(err error) { fmt.Fprintln(c.Err, "inboxd: disconnected, reconnecting:", err) }
 	status := func(value string) string { return value }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/lib/jsontext"
+	"github.com/inboxd/inboxd/internal/lib/safejson"
 )
 
 // shownTransforms is how many messages handlers try prints with their input and output.
@@ -48,7 +48,7 @@ func shownBody(body string) string {
 		return cli.Untrusted(body).String()
 	}
 	var safe strings.Builder
-	_, _ = jsontext.Escaping(&safe).Write(compact.Bytes()) // a Builder never fails
+	_, _ = safejson.Escaping(&safe).Write(compact.Bytes()) // a Builder never fails
 	return safe.String()
 }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/retention"
 	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/jsontext"
+	"github.com/inboxd/inboxd/internal/lib/safejson"
 	"github.com/inboxd/inboxd/internal/part/postgres"
 
 	"github.com/dustin/go-humanize/english"
@@ -59,7 +59,7 @@ func (cmd *archiveList) Run(ctx context.Context, c *cli.IO) error {
 	}
 	if cmd.JSON {
 		document := map[string]any{"items": append([]retention.Manifest{}, list...)}
-		return json.NewEncoder(jsontext.Escaping(c.Out)).Encode(document)
+		return json.NewEncoder(safejson.Escaping(c.Out)).Encode(document)
 	}
 	table := tabwriter.NewWriter(c.Out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "DAY\tMESSAGES\tBYTES\tSOURCES\tARCHIVED")

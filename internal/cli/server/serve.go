@@ -15,7 +15,7 @@ import (
 	"github.com/inboxd/inboxd/internal/cli/apply"
 	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/lib/dberr"
-	"github.com/inboxd/inboxd/internal/lib/jsontext"
+	"github.com/inboxd/inboxd/internal/lib/safejson"
 	"github.com/inboxd/inboxd/internal/lib/startgate"
 	"github.com/inboxd/inboxd/internal/part/doctor"
 	"github.com/inboxd/inboxd/internal/part/postgres"
@@ -149,7 +149,7 @@ func (cmd *CheckCommand) Run(ctx context.Context, c *cli.IO) error {
 		for _, count := range counts {
 			report.Counts[count.Name] = count.Rows
 		}
-		if err := json.NewEncoder(jsontext.Escaping(c.Out)).Encode(report); err != nil {
+		if err := json.NewEncoder(safejson.Escaping(c.Out)).Encode(report); err != nil {
 			return err
 		}
 	} else {

@@ -16,7 +16,7 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/spool"
 	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/lib/blob"
-	"github.com/inboxd/inboxd/internal/lib/jsontext"
+	"github.com/inboxd/inboxd/internal/lib/safejson"
 )
 
 // SpoolCommand accesses the spool directly, so that most of it works while the database is down. It needs no API
@@ -107,7 +107,7 @@ func (cmd *spoolStatus) Run(ctx context.Context, c *cli.IO) error {
 		return err
 	}
 	if cmd.JSON {
-		return json.NewEncoder(jsontext.Escaping(c.Out)).Encode(r)
+		return json.NewEncoder(safejson.Escaping(c.Out)).Encode(r)
 	}
 	return r.write(c)
 }
@@ -188,7 +188,7 @@ func (s *heldSelection) each(ctx context.Context, do func(spool.Files, *spool.He
 type spoolShow struct{ heldSelection }
 
 func (cmd *spoolShow) Run(ctx context.Context, c *cli.IO) error {
-	out := json.NewEncoder(jsontext.Escaping(c.Out))
+	out := json.NewEncoder(safejson.Escaping(c.Out))
 	_, err := cmd.each(ctx, func(_ spool.Files, h *spool.Held) error {
 		if h.Requests == nil {
 			return fmt.Errorf("%s can't be read: %s", cli.Untrusted(h.Name), h.Detail)

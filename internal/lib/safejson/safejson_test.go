@@ -1,4 +1,4 @@
-package jsontext
+package safejson
 
 import (
 	"encoding/json"

@@ -1,5 +1,5 @@
-// Package jsontext makes JSON safe for terminals.
-package jsontext
+// Package safejson makes JSON safe for terminals.
+package safejson
 
 import (
 	"fmt"
