@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/inboxd/inboxd/internal/lib/document"
 )
@@ -438,4 +439,10 @@ func (s *scanner) number() (ok bool) {
 	return ok
 }
 
-func unquote(raw []byte) (string, bool) { return document.Unescape(string(raw)) }
+// unquote is like document.Unquote, for a string without its quotes.
+func unquote(raw []byte) (string, bool) {
+	if bytes.IndexByte(raw, '\\') < 0 && utf8.Valid(raw) {
+		return string(raw), true
+	}
+	return document.Unquote(`"` + string(raw) + `"`)
+}

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"encoding/xml"
-	"math"
 	"strings"
 )
 
@@ -119,27 +119,18 @@ func rootName(doc string) string {
 
 // onlyMember returns the name that all members of a valid JSON object have, or "".
 func onlyMember(object []byte) (only string) {
-	s := scanner{data: object, pos: 1, depth: math.MinInt32} // json.Valid allows more levels than maxDepth
-	for first := true; ; first = false {
-		s.space()
-		start := s.pos
-		if s.peek() != '"' || !s.quoted() {
-			return ""
-		}
-		name, ok := unquote(object[start+1 : s.pos-1])
-		if !ok {
-			_ = json.Unmarshal(object[start:s.pos], &name) // it repairs the text
-		}
+	// Unlike a document.JSONDecoder, this one reads as many levels as json.Valid.
+	dec := jsontext.NewDecoder(bytes.NewBuffer(object),
+		jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	_, _ = dec.ReadToken() // no read of a valid object fails
+	for first := true; dec.PeekKind() == '"'; first = false {
+		token, _ := dec.ReadToken()
+		name := token.String() // it repairs invalid text
 		if !first && name != only {
 			return ""
 		}
 		only = name
-		s.space()
-		s.pos++ // the colon
-		s.space()
-		s.value(nil)
-		if end, _ := s.next('}'); end {
-			return only
-		}
+		_ = dec.SkipValue()
 	}
+	return only
 }

@@ -6,9 +6,6 @@ import (
 	"strings"
 )
 
-// MaxJSONDepth bounds the recursion of a scan; no provider nests so deeply.
-const MaxJSONDepth = 1000
-
 // JSON is a value in a JSON document. It is only a position in the text, which is read on demand. A tree of Go values
 // would need up to 50 times the size of the text. Two values are equal if they are the same part of one document.
 // The values of a document must not be used concurrently.
@@ -37,80 +34,56 @@ func ReadJSON(text string) (JSON, bool) {
 	if len(text) > math.MaxInt32 {
 		return JSON{doc: doc}, false
 	}
-	end, ok := doc.validate(0, 0)
-	return JSON{doc: doc}, ok && doc.skipSpace(end) == len(doc.text)
+	dec := NewJSONDecoder([]byte(doc.text))
+	defer dec.Close()
+	return JSON{doc: doc}, doc.index(dec) && dec.AtEnd()
 }
 
-// validate checks the value at pos, and returns its end. depth is the number of objects and lists around it.
-func (d *jsonText) validate(pos, depth int) (end int, ok bool) {
-	first := byteAt(d.text, pos)
-	if first != '{' && first != '[' {
-		return d.scalarEnd(pos)
+// index consumes a value, and notes the ends of its large objects and lists. It reports whether the value is valid.
+func (d *jsonText) index(dec *JSONDecoder) bool {
+	kind := dec.Peek()
+	if !dec.SkipToken() {
+		return false
 	}
-	start, covered := pos, d.covered
-	if pos, ok = d.validateChildren(pos, depth+1); !ok {
-		return 0, false
+	if kind != '{' && kind != '[' {
+		return true
 	}
-	if own := pos - start - (d.covered - covered); own >= maxScan {
+
+	start, covered := dec.Offset()-1, d.covered
+	for dec.More() {
+		if !d.index(dec) {
+			return false
+		}
+	}
+	if !dec.SkipToken() {
+		return false
+	}
+
+	end := dec.Offset()
+	if own := end - start - (d.covered - covered); own >= maxScan {
 		if d.ends == nil {
 			d.ends = make(map[int32]int32)
 		}
-		d.ends[int32(start)] = int32(pos)
+		d.ends[int32(start)] = int32(end)
 		d.covered += own
 	}
-	return pos, true
+	return true
 }
 
-func (d *jsonText) validateChildren(pos, depth int) (end int, ok bool) {
-	if depth > MaxJSONDepth {
-		return 0, false
-	}
-	closing := byte(']')
-	if d.text[pos] == '{' {
-		closing = '}'
-	}
-	pos = d.skipSpace(pos + 1)
-	if byteAt(d.text, pos) == closing {
-		return pos + 1, true
-	}
-	for {
-		if closing == '}' {
-			if byteAt(d.text, pos) != '"' {
-				return 0, false
-			}
-			pos, ok = StringEnd(d.text, pos)
-			pos = d.skipSpace(pos)
-			if !ok || byteAt(d.text, pos) != ':' {
-				return 0, false
-			}
-			pos = d.skipSpace(pos + 1)
+// scalarEnd returns the end of the string, number or literal at pos.
+func (d *jsonText) scalarEnd(pos int) int {
+	if d.text[pos] != '"' {
+		if length := strings.IndexAny(d.text[pos:], ",]} \t\r\n"); length >= 0 {
+			return pos + length
 		}
-		if pos, ok = d.validate(pos, depth); !ok {
-			return 0, false
-		}
-		pos = d.skipSpace(pos)
-		if byteAt(d.text, pos) != ',' {
-			return pos + 1, byteAt(d.text, pos) == closing
-		}
-		pos = d.skipSpace(pos + 1)
+		return len(d.text)
 	}
-}
-
-func (d *jsonText) scalarEnd(pos int) (int, bool) {
-	var word string
-	switch byteAt(d.text, pos) {
-	case '"':
-		return StringEnd(d.text, pos)
-	case 't':
-		word = "true"
-	case 'f':
-		word = "false"
-	case 'n':
-		word = "null"
-	default:
-		return NumberEnd(d.text, pos)
+	for pos++; d.text[pos] != '"'; pos++ {
+		if d.text[pos] == '\\' {
+			pos++
+		}
 	}
-	return pos + len(word), strings.HasPrefix(d.text[pos:], word)
+	return pos + 1
 }
 
 func (d *jsonText) skipSpace(pos int) int {
@@ -125,8 +98,7 @@ func (d *jsonText) skipSpace(pos int) int {
 // end returns the end of the value at pos.
 func (d *jsonText) end(pos int) int {
 	if first := d.text[pos]; first != '{' && first != '[' {
-		end, _ := d.scalarEnd(pos)
-		return end
+		return d.scalarEnd(pos)
 	}
 	if end, ok := d.ends[int32(pos)]; ok {
 		d.jumped += int(end) - pos
@@ -144,7 +116,12 @@ func (d *jsonText) end(pos int) int {
 	}
 }
 
-func (v JSON) first() byte { return byteAt(v.doc.text, int(v.start)) }
+func (v JSON) first() byte {
+	if v.doc.text == "" {
+		return 0
+	}
+	return v.doc.text[v.start]
+}
 
 // IsObject reports whether v is an object.
 func (v JSON) IsObject() bool { return v.first() == '{' }

@@ -1,11 +1,5 @@
 package document
 
-import (
-	"strings"
-	"unicode/utf16"
-	"unicode/utf8"
-)
-
 // StringEnd returns the position after the JSON string whose opening quote is at start. If the string is malformed, it
 // returns start and false.
 func StringEnd[T string | []byte](data T, start int) (int, bool) {
@@ -96,56 +90,4 @@ func hex4[T string | []byte](data T) (rune, bool) {
 		r = r<<4 | rune(c)
 	}
 	return r, true
-}
-
-// Unquote returns the text of a JSON string that StringEnd has accepted. It fails on invalid UTF-8 and on an unpaired
-// surrogate.
-func Unquote(quoted string) (string, bool) { return Unescape(quoted[1 : len(quoted)-1]) }
-
-// Unescape is like Unquote, for a string without its quotes.
-func Unescape(raw string) (string, bool) {
-	if !utf8.ValidString(raw) {
-		return "", false
-	}
-	if !strings.Contains(raw, `\`) {
-		return raw, true
-	}
-	out := make([]byte, 0, len(raw))
-	for i := 0; i < len(raw); i++ {
-		if raw[i] != '\\' {
-			out = append(out, raw[i])
-			continue
-		}
-		i++
-		switch raw[i] {
-		case 'b':
-			out = append(out, '\b')
-		case 'f':
-			out = append(out, '\f')
-		case 'n':
-			out = append(out, '\n')
-		case 'r':
-			out = append(out, '\r')
-		case 't':
-			out = append(out, '\t')
-		case 'u':
-			r, _ := hex4(raw[i+1:])
-			i += 4
-			if utf16.IsSurrogate(r) {
-				if i+2 >= len(raw) || raw[i+1] != '\\' || raw[i+2] != 'u' {
-					return "", false
-				}
-				low, _ := hex4(raw[i+3:])
-				r = utf16.DecodeRune(r, low)
-				if r == utf8.RuneError {
-					return "", false
-				}
-				i += 6
-			}
-			out = utf8.AppendRune(out, r)
-		default:
-			out = append(out, raw[i])
-		}
-	}
-	return string(out), true
 }
