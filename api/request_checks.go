@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"io"
 	"maps"
@@ -187,44 +188,13 @@ func checkFields(body []byte, t reflect.Type) error {
 // refuseDuplicateKeys refuses an object with a duplicate key. encoding/json would merge the two values, while the
 // checks for unknown fields and nulls would see only the last value.
 func refuseDuplicateKeys(body []byte) error {
-	type level struct {
-		names map[string]bool // nil in an array
-		value bool            // true if a key was read and its value comes next
+	// An unpaired surrogate is no reason to refuse the body: encoding/json accepts it.
+	err := jsontext.NewDecoder(bytes.NewBuffer(body), jsontext.AllowInvalidUTF8(true)).SkipValue()
+	if wrong, ok := errors.AsType[*jsontext.SyntacticError](err); ok && errors.Is(err, jsontext.ErrDuplicateName) {
+		field := FieldError{Field: wrong.JSONPointer.LastToken(), Detail: "must be given once"}
+		return &apiError{kind: ProblemBadRequest, fields: []FieldError{field}}
 	}
-	var levels []level
-	decoder := json.NewDecoder(bytes.NewReader(body))
-	decoder.UseNumber() // accept numbers of any size
-	for {
-		token, err := decoder.Token()
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if token == json.Delim('}') || token == json.Delim(']') {
-			levels = levels[:len(levels)-1]
-			continue
-		}
-		if n := len(levels); n > 0 && levels[n-1].names != nil {
-			in := &levels[n-1]
-			in.value = !in.value
-			if in.value {
-				name, _ := token.(string)
-				if in.names[name] {
-					return &apiError{kind: ProblemBadRequest, fields: []FieldError{{Field: name, Detail: "must be given once"}}}
-				}
-				in.names[name] = true
-				continue
-			}
-		}
-		switch token {
-		case json.Delim('{'):
-			levels = append(levels, level{names: map[string]bool{}})
-		case json.Delim('['):
-			levels = append(levels, level{})
-		}
-	}
+	return err
 }
 
 // refuseUnknown returns an error for the first names in given that aren't in known. path is the location of the
