@@ -12,11 +12,11 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/document"
 )
 
-// Bodies are read with a custom scanner, because encoding/json has three problems here. It decodes values that aren't
+// Bodies are scanned token by token, because json.Unmarshal has three problems here. It decodes values that aren't
 // needed, it takes the last of two equal names, and it repairs invalid text, which could make two different ids equal.
 //
-// The scanner validates the whole document (RFC 8259) in one pass and keeps only slices of the wanted values. It
-// detects a wanted name that occurs twice, because a handler's parser may pick the other value.
+// A scan validates the whole document in one pass and keeps only slices of the wanted values. It detects a wanted name
+// that occurs twice, because a handler's parser may pick the other value.
 
 const maxDepth = document.MaxJSONDepth
 
@@ -165,14 +165,9 @@ func (p *scanPlan) scan(doc []byte, values []value) bool {
 	if p.valuesOnly && !p.mayMatch(doc) {
 		return false
 	}
-	s := scanner{data: doc, pos: len(doc) - len(trimBOM(doc)), values: values}
-	s.space()
-	if !s.value(&p.root) {
-		clear(values)
-		return false
-	}
-	s.space()
-	if s.pos != len(doc) {
+	s := newScanner(trimBOM(doc), values)
+	defer s.Close()
+	if !s.value(&p.root) || !s.AtEnd() {
 		clear(values)
 		return false
 	}
@@ -193,16 +188,13 @@ func trimBOM(doc []byte) []byte { return bytes.TrimPrefix(doc, []byte("\ufeff"))
 // elements yields the raw elements of a valid JSON array. A list of tiny elements would be much larger than the array.
 func elements(array []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
-		s := scanner{data: array, pos: 1}
-		for s.space(); s.data[s.pos] != ']'; s.space() {
-			start := s.pos
-			s.value(nil)
-			if !yield(array[start:s.pos]) {
+		dec := document.NewJSONDecoder(array)
+		defer dec.Close()
+		dec.SkipToken() // the bracket
+		for dec.More() {
+			element, ok := dec.Value()
+			if !ok || !yield(element) {
 				return
-			}
-			s.space()
-			if s.data[s.pos] == ',' {
-				s.pos++
 			}
 		}
 	}
@@ -223,152 +215,78 @@ func (v value) countItems() (n int) {
 	return n
 }
 
+// scanner fills the values of a plan from a document. It must be closed.
 type scanner struct {
-	data   []byte
-	pos    int
-	depth  int
+	*document.JSONDecoder
+	doc    []byte
 	values []value
 }
 
-func (s *scanner) space() {
-	if s.pos < len(s.data) && s.data[s.pos] > ' ' {
-		return
-	}
-	for s.pos < len(s.data) {
-		switch s.data[s.pos] {
-		case ' ', '\t', '\n', '\r':
-			s.pos++
-		default:
-			return
-		}
-	}
+func newScanner(doc []byte, values []value) scanner {
+	return scanner{document.NewJSONDecoder(doc), doc, values}
 }
 
-// peek returns the byte at the position, 0 at the end: no JSON token starts with it.
-func (s *scanner) peek() byte {
-	if s.pos < len(s.data) {
-		return s.data[s.pos]
-	}
-	return 0
+// valueKinds has the kind of value for each jsontext.Kind that begins one.
+var valueKinds = [256]valueKind{
+	'{': valueObject, '[': valueArray, '"': valueString, '0': valueNumber, 't': valueBool, 'f': valueBool, 'n': valueNull,
 }
 
-// value consumes one value and stores the parts that w selects.
+// value consumes one value and stores the parts that w selects. w may be nil.
 func (s *scanner) value(w *planNode) bool {
-	start := s.pos
-	var kind valueKind
-	var ok bool
-	switch c := s.peek(); c {
-	case '{':
-		kind = valueObject
-		ok = s.nested((*scanner).object, w)
-	case '[':
-		kind = valueArray
-		ok = s.nested((*scanner).array, w)
-	case '"':
-		kind = valueString
-		ok = s.quoted()
-	case 't':
-		kind = valueBool
-		ok = s.word("true")
-	case 'f':
-		kind = valueBool
-		ok = s.word("false")
-	case 'n':
-		kind = valueNull
-		ok = s.word("null")
-	default:
-		kind = valueNumber
-		ok = s.number()
+	if w == nil {
+		_, ok := s.Value()
+		return ok
 	}
-	if ok && w != nil {
-		raw := s.data[start:s.pos]
-		if kind == valueString {
-			raw = raw[1 : len(raw)-1]
-		}
-		s.values[w.slot] = value{kind, raw}
+	kind := valueKinds[s.Peek()]
+	if kind == valueObject || kind == valueArray {
+		return s.children(kind, w)
 	}
-	return ok
-}
 
-func (s *scanner) nested(scan func(*scanner, *planNode) bool, w *planNode) bool {
-	s.depth++
-	if s.depth > maxDepth {
+	raw, ok := s.Value()
+	if !ok {
 		return false
 	}
-	s.pos++
-	ok := scan(s, w)
-	s.depth--
-	return ok
+	if kind == valueString {
+		raw = raw[1 : len(raw)-1]
+	}
+	s.values[w.slot] = value{kind, raw}
+	return true
 }
 
-func (s *scanner) object(w *planNode) bool {
-	s.space()
-	if s.peek() == '}' {
-		s.pos++
-		return true
-	}
-	for {
-		s.space()
-		start := s.pos
-		if s.peek() != '"' || !s.quoted() {
-			return false
-		}
-		child := w.member(s.data[start+1 : s.pos-1])
-		if child != nil && s.values[child.slot].kind != valueMissing {
-			child.markAmbiguous(s.values)
-			child = nil
-		}
-		s.space()
-		if s.peek() != ':' {
-			return false
-		}
-		s.pos++
-		s.space()
-		if !s.value(child) {
-			return false
-		}
-		s.space()
-		switch s.peek() {
-		case ',':
-			s.pos++
-		case '}':
-			s.pos++
-			return true
-		default:
-			return false
+// children consumes an object or an array.
+func (s *scanner) children(kind valueKind, w *planNode) bool {
+	ok := s.SkipToken()
+	start := s.Offset() - 1
+	for i := 0; ok && s.More(); i++ {
+		if kind == valueObject {
+			ok = s.member(w)
+		} else {
+			ok = s.value(w.child(step{index: i}))
 		}
 	}
+	if !ok || !s.SkipToken() {
+		return false
+	}
+	s.values[w.slot] = value{kind, s.doc[start:s.Offset()]}
+	return true
 }
 
-func (s *scanner) array(w *planNode) bool {
-	s.space()
-	if s.peek() == ']' {
-		s.pos++
-		return true
+// member consumes a name and its value. w is the node of their object.
+func (s *scanner) member(w *planNode) bool {
+	name, ok := s.Value()
+	if !ok {
+		return false
 	}
-	for i := 0; ; i++ {
-		s.space()
-		if !s.value(w.element(i)) {
-			return false
-		}
-		s.space()
-		switch s.peek() {
-		case ',':
-			s.pos++
-		case ']':
-			s.pos++
-			return true
-		default:
-			return false
-		}
+	child := w.member(name[1 : len(name)-1])
+	if child != nil && s.values[child.slot].kind != valueMissing {
+		child.markAmbiguous(s.values)
+		child = nil
 	}
+	return s.value(child)
 }
 
 // member returns the child for a member name. raw is the name without its quotes, still escaped.
 func (w *planNode) member(raw []byte) *planNode {
-	if w == nil {
-		return nil
-	}
 	if bytes.IndexByte(raw, '\\') >= 0 {
 		// "\u0069d" is the name id too.
 		text, ok := unquote(raw)
@@ -388,13 +306,6 @@ func (w *planNode) member(raw []byte) *planNode {
 	return nil
 }
 
-func (w *planNode) element(i int) *planNode {
-	if w == nil {
-		return nil
-	}
-	return w.child(step{index: i})
-}
-
 // markAmbiguous marks w and all its descendants as ambiguous.
 func (w *planNode) markAmbiguous(values []value) {
 	if values[w.slot].kind == valueAmbiguous {
@@ -409,7 +320,8 @@ func (w *planNode) markAmbiguous(values []value) {
 // rescan fills the slots of w and its descendants from another value, which must be valid JSON.
 func (w *planNode) rescan(raw []byte, values []value) {
 	w.forget(values)
-	s := scanner{data: raw, values: values}
+	s := newScanner(raw, values)
+	defer s.Close()
 	s.value(w)
 }
 
@@ -418,25 +330,6 @@ func (w *planNode) forget(values []value) {
 	for _, child := range w.children {
 		child.want.forget(values)
 	}
-}
-
-func (s *scanner) word(word string) bool {
-	if string(s.data[s.pos:min(len(s.data), s.pos+len(word))]) != word {
-		return false
-	}
-	s.pos += len(word)
-	return true
-}
-
-// quoted consumes a string. The position must be at its opening quote.
-func (s *scanner) quoted() (ok bool) {
-	s.pos, ok = document.StringEnd(s.data, s.pos)
-	return ok
-}
-
-func (s *scanner) number() (ok bool) {
-	s.pos, ok = document.NumberEnd(s.data, s.pos)
-	return ok
 }
 
 // unquote is like document.Unquote, for a string without its quotes.

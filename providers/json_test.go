@@ -174,3 +174,16 @@ func TestReadJSON(t *testing.T) {
 		}
 	}
 }
+
+// A document with many brackets is read in another way, which counts the levels.
+func TestScanTheDeepestDocument(t *testing.T) {
+	lists := strings.Repeat("[", maxDepth-1) + strings.Repeat("]", maxDepth-1)
+	doc := `{"x": ` + lists + `, "y": [ ` + lists[1:len(lists)-1] + ` ], "id": "a"}`
+	if v, valid := read(t, doc, "id"); !valid || string(v.raw) != "a" {
+		t.Errorf("scan = %q, %v, want a", v.raw, valid)
+	}
+	got := slices.Collect(elements([]byte("[ " + lists + " , {} ]")))
+	if len(got) != 2 || string(got[0]) != lists || string(got[1]) != "{}" {
+		t.Errorf("elements = %.20q, want the lists and {}", got)
+	}
+}
