@@ -54,7 +54,7 @@ func TestLoadMistakes(t *testing.T) {
 		{"an id of the method", "name: acme\nabout: x\nmessage_id: \"{method}\"\n", []string{
 			"acme.yaml:3: message_id: {method}: expected a place of",
 		}},
-		{"a key twice", "name: acme\nabout: x\nabout: y\n", []string{"acme.yaml: ", "already defined"}},
+		{"a key twice", "name: acme\nabout: x\nabout: y\n", []string{"acme.yaml:3: about: is set twice"}},
 		{"a key without a value", "name: acme\nabout:\n", []string{"acme.yaml:2: about: has no value"}},
 		{"an unclear secret", "name: acme\nabout: x\nsecrets: {key: {begins: \"\", not: {id: \"(\"}}}\n", []string{
 			"acme.yaml:3: secrets.key: needs about", "acme.yaml:3: secrets.key.begins: must not be empty",
@@ -81,7 +81,17 @@ func TestLoadMistakes(t *testing.T) {
 		}},
 		{"nothing", "", []string{"acme.yaml: expected exactly one YAML document"}},
 		{"a list", "- a\n", []string{"acme.yaml:1: is a list; expected an object"}},
-		{"not YAML", "a: [\n", []string{"acme.yaml: "}},
+		{"not YAML", "a: [\n", []string{"acme.yaml:2: invalid YAML: "}},
+		{"a comment without a space", "name: acme\nabout: \"x\"#y\n", []string{"acme.yaml:2: invalid YAML: found a comment"}},
+		{"a control character", "name: acme\nabout: x\f\n\n", []string{"acme.yaml:2: invalid YAML: control characters"}},
+		{"a colon without a space", "name: acme\nsignature: {scheme:hmac}\n", []string{
+			"acme.yaml:2: signature: scheme:hmac has no value: put a space after the colon",
+		}},
+		{"a tab in a template", "name: acme\nmessage_id: a\t{json:id}\n", []string{"acme.yaml:2: message_id: has a tab"}},
+		{"two documents", "name: acme\n---\nabout: x\n", []string{"acme.yaml: expected exactly one YAML document"}},
+		{"a tag", "name: acme\nabout: !!str x\n", []string{"acme.yaml:2: about: Tag is not allowed in sheets"}},
+		{"an empty tag", "name: acme\nabout: ! x\n", []string{"acme.yaml:2: about: Tag is not allowed in sheets"}},
+		{"an anchor at a key", "name: acme\n&a about: x\n", []string{"acme.yaml:2: Anchor is not allowed in sheets"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			_, err := load(fstest.MapFS{

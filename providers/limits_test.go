@@ -31,7 +31,7 @@ func TestASheetHasLimits(t *testing.T) {
 		"closed brackets":  {"a: " + repeat("[", 32) + repeat("]", 32), tooDeep},
 		"braces":           {"a: " + repeat("{a: ", 32) + "b" + repeat("}", 32), tooDeep},
 		"dashes":           {repeat("- ", 15_000) + "a", tooDeep},
-		"dashes in a list": {"[" + repeat("- ", 15_000) + "a]", tooDeep},
+		"dashes in a list": {"[" + repeat("- ", 15_000) + "a]", "invalid YAML"},
 		"question marks":   {repeat("? ", 15_000) + "a", tooDeep},
 		"indentation":      {indentedKeys(33), tooDeep},
 		"a long key":       {repeat("k", 40_000) + ": [" + repeat("1,", 9000) + "1]", "key is longer than 256 bytes"},
@@ -40,7 +40,8 @@ func TestASheetHasLimits(t *testing.T) {
 		},
 		"a long key before a comment": {"? '" + repeat("k", 300) + "' # note\n: 1", "key is longer than 256 bytes"},
 		"many keys":                   {repeat("a: 1\n", 10_000), "more than 20000"},
-		"many tags":                   {"a: " + repeat("!t ", 30_000) + "b", "more than 20000"},
+		"many tags":                   {"a: " + repeat("!t ", 30_000) + "b", "invalid YAML"},
+		"many values":                 {"a: [" + repeat("1,", 130_000) + "1]", "more than 20000"},
 		"a large file":                {repeat("# a comment\n", 30_000), "larger than 256 KiB"},
 
 		"the deepest brackets":    {"a: " + repeat("[", 31) + repeat("]", 31), "about is missing"},

@@ -6,14 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
-	"unicode/utf8"
-
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/lexer"
-	"github.com/goccy/go-yaml/parser"
-	"github.com/goccy/go-yaml/token"
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/saved"
@@ -93,76 +86,6 @@ func (n *node) add(name string, value node) error {
 	n.fields = append(n.fields, field{name, value})
 	n.names[name] = true
 	return nil
-}
-
-// parseYAML reads a sheet's text.
-func parseYAML(file string, text []byte) (node, error) {
-	if len(text) > maxSheetBytes {
-		return node{}, fmt.Errorf("%s: the sheet is larger than %d KiB", file, maxSheetBytes>>10)
-	}
-
-	// Text copied from web pages often has no-break spaces, which YAML doesn't treat as white space.
-	tokens := lexer.Tokenize(strings.ReplaceAll(string(saved.Text(text)), "\u00a0", " "))
-	if err := checkShape(file, tokens); err != nil {
-		return node{}, err
-	}
-
-	parsed, err := parser.Parse(tokens, 0)
-	if err != nil {
-		return node{}, fmt.Errorf("%s: %w", file, err)
-	}
-	if len(parsed.Docs) != 1 || parsed.Docs[0].Body == nil {
-		return node{}, fmt.Errorf("%s: expected exactly one YAML document", file)
-	}
-	return fromYAML(file, "", parsed.Docs[0].Body)
-}
-
-// proseKeys matches the keys with prose or samples, which may begin with any quotation mark.
-var proseKeys = regexp.MustCompile(`^(?:facts|sample)\b|\babout$`)
-
-func fromYAML(file, path string, from ast.Node) (node, error) {
-	n := node{at: fmt.Sprintf("%s:%d", file, from.GetToken().Position.Line), path: path, kind: kindScalar}
-	switch v := from.(type) {
-	case *ast.StringNode:
-		n.text = v.Value
-		first, _ := utf8.DecodeRuneInString(n.text)
-		plain := v.Token.Type == token.StringType
-		if plain && strings.ContainsRune("“”„‘’«", first) && !proseKeys.MatchString(path) {
-			return node{}, n.errorf("begins with %c, which would be part of the text: use \" or '", first)
-		}
-	case *ast.LiteralNode:
-		n.text = v.Value.Value
-	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode:
-		n.text = v.GetToken().Value
-	case *ast.SequenceNode:
-		n.kind = kindList
-		for i, element := range v.Values {
-			value, err := fromYAML(file, n.element(i), element)
-			if err != nil {
-				return node{}, err
-			}
-			n.list = append(n.list, value)
-		}
-	case *ast.MappingNode:
-		n.kind = kindObject
-		for _, member := range v.Values {
-			key := member.Key.GetToken()
-			value, err := fromYAML(file, n.child(key.Value), member.Value)
-			if err != nil {
-				return node{}, err
-			}
-			value.at = fmt.Sprintf("%s:%d", file, key.Position.Line)
-			if err := n.add(key.Value, value); err != nil {
-				return node{}, err
-			}
-		}
-	case *ast.NullNode:
-		return node{}, n.errorf("has no value")
-	default:
-		// Refuse anchors, aliases and tags, so that readers of a sheet find each value where it is used.
-		return node{}, n.errorf("%s is not allowed in sheets", from.Type())
-	}
-	return n, nil
 }
 
 // maxSettingsDepth is deeper than any key of a sheet.

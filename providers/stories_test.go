@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/testing/mocksource"
@@ -124,7 +124,7 @@ func replacement(p *providers.Provider, variant string) string {
 func readStories(t *testing.T, provider string) (stories []story) {
 	text, err := os.ReadFile("testdata/stories/" + provider + ".yaml")
 	if err == nil {
-		err = yaml.UnmarshalWithOptions(text, &stories, yaml.Strict())
+		err = yaml.Load(text, &stories, yaml.WithKnownFields())
 	}
 	if err != nil || len(stories) == 0 {
 		t.Fatalf("read %d stories: %v", len(stories), err)

@@ -16,8 +16,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/goccy/go-yaml"
 	"github.com/santhosh-tekuri/jsonschema/v6"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"

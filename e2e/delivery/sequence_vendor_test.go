@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -24,7 +24,7 @@ import (
 // update is an event in the format of providers/testdata/stories. As JSON, it overrides the sheet's sample.
 type update struct {
 	Type        string            `json:"type,omitempty"`
-	ContentType string            `json:"content_type,omitempty"`
+	ContentType string            `json:"content_type,omitempty" yaml:"content_type"`
 	Headers     map[string]string `json:"headers,omitzero"`
 	Query       map[string]string `json:"query,omitzero"`
 	Opened      string            `json:"opened,omitempty"`

@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/goccy/go-yaml"
 	"github.com/pelletier/go-toml/v2"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
@@ -301,7 +301,7 @@ func readImage(t *testing.T, dockerfile string) (image imageConfig) {
 
 func readYAML(t *testing.T, path string, into any) {
 	t.Helper()
-	if err := yaml.UnmarshalWithOptions(rig.ReadFile(t, path), into, yaml.Strict()); err != nil {
+	if err := yaml.Load(rig.ReadFile(t, path), into, yaml.WithKnownFields()); err != nil {
 		t.Fatalf("%s: %v", filepath.Base(path), err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/alecthomas/kong"
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/inboxd/inboxd"
 	"github.com/inboxd/inboxd/internal/cli"

@@ -3,33 +3,79 @@ package docpage
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 )
 
 // document is an OpenAPI document that keeps the order of its keys.
 type document struct{ root object }
 
 // object is an ordered mapping.
-type object yaml.MapSlice
+type object []member
+
+type member struct {
+	key   string
+	value any
+}
 
 func readDocument(text []byte) (*document, error) {
-	var root yaml.MapSlice
-	if err := yaml.UnmarshalWithOptions(text, &root, yaml.UseOrderedMap()); err != nil {
+	var parsed yaml.Node
+	if err := yaml.Unmarshal(text, &parsed); err != nil {
 		return nil, err
 	}
-	d := &document{root: object(root)}
+	root, err := valueOf(&parsed)
+	if err != nil {
+		return nil, err
+	}
+	d := &document{root: asObject(root)}
 	if d.root.get("paths") == nil {
 		return nil, errors.New("it has no paths")
 	}
 	return d, nil
 }
 
+// valueOf converts a node into an object, a []any or a scalar.
+func valueOf(n *yaml.Node) (any, error) {
+	switch n.Kind {
+	case yaml.DocumentNode:
+		return valueOf(n.Content[0])
+	case yaml.MappingNode:
+		o := object{}
+		for pair := range slices.Chunk(n.Content, 2) {
+			value, err := valueOf(pair[1])
+			if err != nil {
+				return nil, err
+			}
+			o = append(o, member{pair[0].Value, value})
+		}
+		return o, nil
+	case yaml.SequenceNode:
+		list := []any{}
+		for _, element := range n.Content {
+			value, err := valueOf(element)
+			if err != nil {
+				return nil, err
+			}
+			list = append(list, value)
+		}
+		return list, nil
+	case yaml.AliasNode:
+		return nil, fmt.Errorf("line %d: use $ref instead of an alias", n.Line)
+	}
+	if n.ShortTag() == "!!timestamp" { // JSON has no such type
+		return n.Value, nil
+	}
+	var scalar any
+	err := n.Decode(&scalar)
+	return scalar, err
+}
+
 func (o object) get(key string) any {
 	for _, item := range o {
-		if item.Key == key {
-			return item.Value
+		if item.key == key {
+			return item.value
 		}
 	}
 	return nil
@@ -58,14 +104,14 @@ func (o object) is(key string) bool {
 func (o object) keys() []string {
 	keys := make([]string, len(o))
 	for i, item := range o {
-		keys[i] = fmt.Sprint(item.Key)
+		keys[i] = item.key
 	}
 	return keys
 }
 
 func asObject(value any) object {
-	m, _ := value.(yaml.MapSlice)
-	return object(m)
+	o, _ := value.(object)
+	return o
 }
 
 // resolve follows a reference within the document, and returns its target and the target's name. If o is not a

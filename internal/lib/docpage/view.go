@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml"
-
 	"github.com/inboxd/inboxd/internal/lib/shell"
 )
 
@@ -378,7 +376,7 @@ func limits(s object) phrase {
 		add(words("matches "), code(pattern))
 	}
 	if value := s.get("default"); value != nil {
-		text, _ := json.Marshal(plain(value)) // the value came from a parsed document
+		text, _ := json.Marshal(value) // the value came from a parsed document
 		add(words("default "), code(string(text)))
 	}
 	return list
@@ -395,11 +393,11 @@ func join(values []any, between string) string {
 // example returns the schema's own example, or else generates a minimal value.
 func (d *document) example(s object, name string) any {
 	if examples := s.list("examples"); len(examples) > 0 {
-		return plain(examples[0])
+		return examples[0]
 	}
 	for _, key := range []string{"example", "const", "default"} {
 		if value := s.get(key); value != nil {
-			return plain(value)
+			return value
 		}
 	}
 	if values := s.list("enum"); len(values) > 0 {
@@ -424,11 +422,11 @@ func (d *document) example(s object, name string) any {
 	case kind == "boolean":
 		return true
 	case kind == "object":
-		members := ordered{}
+		members := object{}
 		for i, key := range s.object("properties").keys() {
 			// Include the required properties, or the first property if none is required.
 			if slices.Contains(s.list("required"), any(key)) || (i == 0 && len(s.list("required")) == 0) {
-				members = append(members, yaml.MapItem{Key: key, Value: d.example(s.object("properties").object(key), key)})
+				members = append(members, member{key, d.example(s.object("properties").object(key), key)})
 			}
 		}
 		return members
@@ -438,43 +436,21 @@ func (d *document) example(s object, name string) any {
 	return name
 }
 
-// ordered is a JSON object that keeps its order.
-type ordered yaml.MapSlice
-
-// MarshalJSON implements json.Marshaler.
-func (o ordered) MarshalJSON() ([]byte, error) {
+// MarshalJSON keeps the order of the members.
+func (o object) MarshalJSON() ([]byte, error) {
 	parts := make([]string, len(o))
 	for i, item := range o {
-		key, err := json.Marshal(fmt.Sprint(item.Key))
+		key, err := json.Marshal(item.key)
 		if err != nil {
 			return nil, err
 		}
-		value, err := json.Marshal(item.Value)
+		value, err := json.Marshal(item.value)
 		if err != nil {
 			return nil, err
 		}
 		parts[i] = string(key) + ": " + string(value)
 	}
 	return []byte("{" + strings.Join(parts, ", ") + "}"), nil
-}
-
-// plain converts a YAML value for JSON encoding.
-func plain(value any) any {
-	switch value := value.(type) {
-	case yaml.MapSlice:
-		o := make(ordered, len(value))
-		for i, item := range value {
-			o[i] = yaml.MapItem{Key: item.Key, Value: plain(item.Value)}
-		}
-		return o
-	case []any:
-		list := make([]any, len(value))
-		for i, item := range value {
-			list[i] = plain(item)
-		}
-		return list
-	}
-	return value
 }
 
 // curl returns the curl command for an operation.
