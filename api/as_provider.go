@@ -10,7 +10,7 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
-	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // sourcesFor returns the sources for the grants and the loops of a changed handler.
@@ -63,7 +63,7 @@ func (s *server) visibleSources(ctx context.Context) []*inbox.Source {
 // signsWithSecret reports whether the apps behind handlers with as_provider check the source's secret.
 func (s *server) signsWithSecret(source *inbox.Source) bool {
 	scheme, _ := s.cfg.AsProvider.Sheets.ResignScheme(source)
-	return scheme.Kind == resign.SharedSecret || scheme.Kind == resign.PlainSecret
+	return scheme.Kind == providers.SchemeSharedSecret || scheme.Kind == providers.SchemePlainSecret
 }
 
 // appsNeedSecret warns after a rotation that the apps behind handlers with as_provider check the source's secret too.

@@ -14,7 +14,7 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/mocksecret"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // newSource returns a source with the default settings, which openapi.yaml also describes.
@@ -374,7 +374,7 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 	}
 	shown := TestSource200JSONResponse{
 		Result: TestStored, Messages: tested.Messages, ResponseStatus: tested.Status, Remarks: tested.Remarks,
-		ResponseBody: strings.ToValidUTF8(string(tested.Body), "\uFFFD"), Mock: new(mocksecret.All(source.Secrets)),
+		ResponseBody: strings.ToValidUTF8(string(tested.Body), "\uFFFD"), Mock: new(providers.AreMockSecrets(source.Secrets)),
 	}
 	switch {
 	case tested.RefusedFor != "":
@@ -532,7 +532,7 @@ func showSource(s *inbox.Source) Source {
 	shown := Source{
 		Name: s.Name, SecretCount: len(s.Secrets), SecretError: some(s.SecretFault), Access: showAccess(s),
 		CreatedAt: s.CreatedAt.UTC(), UpdatedAt: s.UpdatedAt.UTC(), HasAPIKey: some(s.APIKey != ""),
-		Mock: some(mocksecret.All(s.Secrets)),
+		Mock: some(providers.AreMockSecrets(s.Secrets)),
 	}
 	showSettings(inbox.SourceSettings(s), &shown)
 	return shown

@@ -10,10 +10,24 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
-// answerRule says how a provider reads the body of an app's 200. It implements resign.AnswerRule.
+// AnswerRule says which bodies of a 200 make a provider send its request again. It is safe for concurrent use.
+type AnswerRule interface {
+	// Judge returns nil if the answer to the request is a success. The answer is decompressed, and has no byte order mark.
+	Judge(r *ResignRequest, answer []byte) *WrongAnswer
+	// String tells operators, in whole sentences, what the app must answer and which answers are retried.
+	String() string
+}
+
+// WrongAnswer describes an answer that asks for a resend. Both texts continue the words "answered 200 with".
+type WrongAnswer struct {
+	Expected string // "" if only a stated failure counts
+	// Got has only single words of the answer, because an answer may repeat the payload.
+	Got string
+}
+
+// answerRule says how a provider reads the body of an app's 200. It implements AnswerRule.
 type answerRule struct {
 	accepted    []requirement // an answer that fails one of these is a failure
 	acceptedFor []requirement // accepted applies only to the requests that meet these
@@ -83,8 +97,8 @@ func (a *answerRule) String() string {
 	return "Your app must answer with " + a.acceptedText + ". After any other 200, the event is sent again."
 }
 
-func (a *answerRule) Judge(r *resign.Request, answer []byte) *resign.WrongAnswer {
-	var wrong resign.WrongAnswer
+func (a *answerRule) Judge(r *ResignRequest, answer []byte) *WrongAnswer {
+	var wrong WrongAnswer
 	if !meets(&Request{Body: answer}, a.accepted) && meets(&Request{Header: r.Header, Body: r.Body}, a.acceptedFor) {
 		wrong.Expected = a.acceptedText
 		wrong.Got = a.describe(answer)

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -145,7 +144,7 @@ func TestAnswerRules(t *testing.T) {
 		if err != nil || scheme.Answer == nil {
 			t.Fatalf("%s has no rule: %v", name, err)
 		}
-		request := &resign.Request{
+		request := &providers.ResignRequest{
 			Header: http.Header{"Content-Type": {"application/x-www-form-urlencoded"}}, Body: []byte(c.request),
 		}
 		for _, answer := range c.successes {

@@ -252,7 +252,7 @@ func (s *timestampSpec) compile(b *compiler) func(*requestState) Reason {
 		return func(*requestState) Reason { return "" }
 	}
 	read := s.in.compile(b)
-	parse := units[s.unit]
+	parse := timeUnits[s.unit]
 	return func(c *requestState) Reason {
 		c.unusableRaw = nil
 		text, ok := read(c)

@@ -295,7 +295,7 @@ func (e *eventsSpec) template(r *reader, to *template, allowed []placeKind) func
 			e.uses = append(e.uses, placeUse{p, n})
 			switch p.kind {
 			case ofSince, ofUntil:
-				if units[p.name] == nil {
+				if timeUnits[p.name] == nil {
 					r.fail(n, "{%s}: the unit must be one of %s", p, oneOf(unitNames()))
 				}
 			case ofPage:

@@ -6,13 +6,11 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-
-	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
 // set writes a text to the place, and leaves all other bytes of the request as they are. It adds a missing header,
 // parameter or form field, but no JSON member.
-func (p place) set(r *resign.Request, text string) {
+func (p place) set(r *ResignRequest, text string) {
 	switch p.kind {
 	case inHeader:
 		names := slices.DeleteFunc(append([]string{p.name}, p.others...), func(name string) bool {

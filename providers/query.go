@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/queryremark"
 	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
@@ -230,7 +229,7 @@ const maxRemarkedParameters = 10
 
 func droppedRemarks(names []string) (remarks []string) {
 	for _, name := range names {
-		remark := queryremark.Dropped(name)
+		remark := droppedRemark(name)
 		if len(remarks) < maxRemarkedParameters && !slices.Contains(remarks, remark) {
 			remarks = append(remarks, remark)
 		}

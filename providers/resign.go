@@ -9,18 +9,17 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
 // ResignScheme describes a source's scheme for handlers with as_provider, and for inboxd connect. It needs no
 // secret.
-func (c *Catalog) ResignScheme(src *inbox.Source) (resign.Scheme, error) {
+func (c *Catalog) ResignScheme(src *inbox.Source) (ResignScheme, error) {
 	if !src.TakesRequests() {
-		return resign.Scheme{}, nil
+		return ResignScheme{}, nil
 	}
 	configured, r, err := c.configured(src)
 	if err != nil {
-		return resign.Scheme{}, err
+		return ResignScheme{}, err
 	}
 	scheme := configured.resignScheme()
 	c.useSheetLifetime(&scheme, src)
@@ -32,15 +31,15 @@ func (c *Catalog) ResignScheme(src *inbox.Source) (resign.Scheme, error) {
 }
 
 // useSheetLifetime ignores the source's own tolerance, which says nothing about the app's.
-func (c *Catalog) useSheetLifetime(scheme *resign.Scheme, src *inbox.Source) {
+func (c *Catalog) useSheetLifetime(scheme *ResignScheme, src *inbox.Source) {
 	if _, sheet, _ := c.variant(src.Provider, src.Variant); sheet.timestamp.in != nil {
 		scheme.Lifetime = sheet.timestamp.tolerance
 	}
 }
 
-func (s *spec) resignScheme() resign.Scheme {
-	scheme := resign.Scheme{
-		Kind: resign.PrivateKey, HasTime: s.timestamp.in != nil, Splits: s.items.split, Answer: s.answerRule,
+func (s *spec) resignScheme() ResignScheme {
+	scheme := ResignScheme{
+		Kind: SchemePrivateKey, HasTime: s.timestamp.in != nil, Splits: s.items.split, Answer: s.answerRule,
 		SignsURL:   slices.ContainsFunc(s.signedPlaces(), func(p place) bool { return p.kind == inURL }),
 		CoversPath: s.coversPath(),
 	}
@@ -49,21 +48,21 @@ func (s *spec) resignScheme() resign.Scheme {
 	}
 	switch sig := &s.signature; {
 	case sig.scheme == "none", sig.scheme == "":
-		scheme.Kind = resign.Nothing
+		scheme.Kind = SchemeNothing
 	case sig.scheme == "token":
-		scheme.Kind = resign.PlainSecret
+		scheme.Kind = SchemePlainSecret
 		scheme.HasPing = sig.in != nil && !sig.in.isOfBody()
 		if sig.in != nil && sig.in.kind == inQuery {
 			scheme.Parameter = sig.in.name
 		}
 	case sig.scheme == "hmac", sig.scheme == "digest", sig.scheme == "paytm",
 		sig.scheme == "jwt-hs256" && s.sample.opened != "": // the claims come from the sample
-		scheme.Kind = resign.SharedSecret
+		scheme.Kind = SchemeSharedSecret
 		scheme.HasPing = s.ping.body != ""
 		scheme.Renewable = s.isRenewable()
 		scheme.SharesHeaders = s.signature.in != nil && s.signature.in.name == "Webhook-Signature"
 	case sig.isBearer():
-		scheme.Kind = resign.Token
+		scheme.Kind = SchemeToken
 	}
 	return scheme
 }
@@ -84,14 +83,14 @@ func (s *spec) signedPlaces() (places []place) {
 }
 
 // Resigner returns the signer for a source's handlers. It fails like Configure.
-func (c *Catalog) Resigner(src *inbox.Source) (resign.Signer, error) {
+func (c *Catalog) Resigner(src *inbox.Source) (Resigner, error) {
 	v, err := c.Configure(src) // a Verifier of its own, because compiling more readers changes it
 	if err != nil {
 		return nil, err
 	}
 	s := newResigner(v, src)
 	c.useSheetLifetime(&s.scheme, src)
-	if s.scheme.Kind == resign.SharedSecret {
+	if s.scheme.Kind == SchemeSharedSecret {
 		err = s.compileOthers(src)
 	}
 	return s, err
@@ -102,18 +101,18 @@ func newResigner(v *Verifier, src *inbox.Source) *resigner {
 	if v.spec.signature.in != nil {
 		s.candidates = v.spec.signature.compile(v.build)
 	}
-	if s.scheme.Kind == resign.SharedSecret || s.scheme.Kind == resign.PlainSecret {
+	if s.scheme.Kind == SchemeSharedSecret || s.scheme.Kind == SchemePlainSecret {
 		s.compileKeys()
 		s.compileDependents()
 	}
 	return s
 }
 
-// resigner implements resign.Signer.
+// resigner implements Resigner.
 type resigner struct {
 	v       *Verifier
 	secrets []inbox.SecretInfo
-	scheme  resign.Scheme
+	scheme  ResignScheme
 	headers []string
 
 	candidates func(*requestState) Reason // parses the signature's place; nil if the sheet has none
@@ -128,7 +127,7 @@ type resigner struct {
 	when    []func(*requestState) bool // see otherSignature
 }
 
-func (s *resigner) Scheme() resign.Scheme { return s.scheme }
+func (s *resigner) Scheme() ResignScheme { return s.scheme }
 
 // headerNames returns the headers that the sheet reads.
 func (s *spec) headerNames() (names []string) {
@@ -152,7 +151,7 @@ func (s *spec) headerNames() (names []string) {
 	return names
 }
 
-func (s *resigner) Headers(r *resign.Request) []string {
+func (s *resigner) Headers(r *ResignRequest) []string {
 	names := slices.Clip(s.headers)
 	for _, p := range s.v.spec.signedPlaces() {
 		if p.kind == ofHeaders {
@@ -168,15 +167,15 @@ func (s *resigner) Headers(r *resign.Request) []string {
 	return names
 }
 
-func (s *resigner) Ping(url string, now time.Time) *resign.Request {
+func (s *resigner) Ping(url string, now time.Time) *ResignRequest {
 	ping := s.v.spec.ping
 	ping.body = cmp.Or(ping.body, `{"type":"$type"}`) // a token fits any body
 	r, _ := s.v.fillSample(&ping, Draft{Path: pathOf(url), Now: now})
-	return &resign.Request{URL: url, Query: r.RawQuery, Header: r.Header, Body: r.Body}
+	return &ResignRequest{URL: url, Query: r.RawQuery, Header: r.Header, Body: r.Body}
 }
 
 // read calls do with the state in which the sheet's places read the request.
-func (s *resigner) read(r *resign.Request, do func(*requestState)) {
+func (s *resigner) read(r *ResignRequest, do func(*requestState)) {
 	request := &Request{
 		Method: http.MethodPost, Path: pathOf(r.URL), RawQuery: r.Query, URL: r.URL, Header: r.Header, Body: r.Body,
 	}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
 // signingKey is one way to sign: one reading of a secret, with one of the sheet's templates.
@@ -50,7 +49,7 @@ func (s *resigner) compileKeys() {
 }
 
 // signedBy returns the key whose signature the request has, or nil. It ignores the signature's age.
-func (s *resigner) signedBy(r *resign.Request, keys []signingKey) *signingKey {
+func (s *resigner) signedBy(r *ResignRequest, keys []signingKey) *signingKey {
 	for i, key := range keys {
 		signed := false
 		s.readParts(r, func(c *requestState, _ []byte) bool {
@@ -88,12 +87,12 @@ func (s *resigner) chooseSecrets(verified int) []int {
 
 // chooseKeys returns the keys for an attempt. Each element makes one signature, with the first of its keys whose
 // template has a value.
-func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry int) ([][]signingKey, error) {
+func (s *resigner) chooseKeys(r *ResignRequest, original OriginalRequest, retry int) ([][]signingKey, error) {
 	verified := slices.IndexFunc(s.secrets, func(info inbox.SecretInfo) bool { return info.ID == original.SecretID })
 	// Where each item has its own signature, the rest of a message is unsigned, and may contain forged items. So unless
 	// the message is known to be the verified item, all signatures in it must still be valid. A token is the exception,
 	// because a sender who has it needs no forgery.
-	hasNoForgedItems := s.v.spec.signature.each == nil || original.IsItem || s.scheme.Kind == resign.PlainSecret
+	hasNoForgedItems := s.v.spec.signature.each == nil || original.IsItem || s.scheme.Kind == SchemePlainSecret
 	trusted := original.Trusted || (original.SecretID != "" && hasNoForgedItems)
 	used := &signingKey{reading: -1}
 	if !trusted || len(s.keys) > 1 {
@@ -108,7 +107,7 @@ func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry
 		}
 	}
 	if !trusted {
-		return nil, resign.ErrUnverified
+		return nil, ErrUnverified
 	}
 	secrets := s.chooseSecrets(verified)
 	cycle := retry / len(secrets)
@@ -123,7 +122,7 @@ func (s *resigner) chooseKeys(r *resign.Request, original resign.Original, retry
 			}
 		}
 	}
-	if s.scheme.Kind == resign.PlainSecret {
+	if s.scheme.Kind == SchemePlainSecret {
 		// The token isn't stored, so nothing shows whether key=abc is all of it or a line of a settings file.
 		chosen = chosen[cycle%len(chosen):]
 	}

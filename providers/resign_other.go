@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
 // Some providers send a time or a second signature that inboxd doesn't verify. An app may check exactly that one.
@@ -59,7 +58,7 @@ func (s *resigner) compileOthers(src *inbox.Source) error {
 }
 
 // othersOf returns the signers of the other signatures that a request has.
-func (s *resigner) othersOf(r *resign.Request) []*resigner {
+func (s *resigner) othersOf(r *ResignRequest) []*resigner {
 	return slices.DeleteFunc(slices.Clone(s.others), func(other *resigner) (lacks bool) {
 		other.read(r, func(c *requestState) {
 			other.candidates(c)
@@ -70,7 +69,7 @@ func (s *resigner) othersOf(r *resign.Request) []*resigner {
 }
 
 // setSentAt replaces the time under sent_at, if the request has it.
-func (s *resigner) setSentAt(r *resign.Request, now time.Time) {
+func (s *resigner) setSentAt(r *ResignRequest, now time.Time) {
 	if s.sentAt == nil {
 		return
 	}

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -39,7 +38,7 @@ func TestResignRenewsEveryTime(t *testing.T) {
 		p, _ := catalog.Provider(provider)
 		for _, variant := range p.VariantNames() {
 			scheme, _ := catalog.ResignScheme(&inbox.Source{Provider: provider, Variant: variant})
-			if scheme.Kind != resign.SharedSecret || provider == "hmac" { // that sheet needs settings
+			if scheme.Kind != providers.SchemeSharedSecret || provider == "hmac" { // that sheet needs settings
 				continue
 			}
 			name := provider + "/" + variant
@@ -49,8 +48,8 @@ func TestResignRenewsEveryTime(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
-			r := &resign.Request{URL: url, Query: sent.RawQuery, Header: sent.Header, Body: sent.Body}
-			if _, err := s.signer.Sign(r, resign.Original{URL: sent.URL}, 0, later); err != nil {
+			r := &providers.ResignRequest{URL: url, Query: sent.RawQuery, Header: sent.Header, Body: sent.Body}
+			if _, err := s.signer.Sign(r, providers.OriginalRequest{URL: sent.URL}, 0, later); err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
 			for header, values := range r.Header {
@@ -107,10 +106,10 @@ func TestResignMakesOtherSignatures(t *testing.T) {
 			s.Secrets = []inbox.Secret{"another-endpoints-secret", secret}
 			s.SecretInfo = inbox.DescribeSecrets(s.Secrets, nil, now)
 		})
-		r := &resign.Request{URL: url, Body: []byte(body), Header: http.Header{"Content-Type": {"a/b"}}}
+		r := &providers.ResignRequest{URL: url, Body: []byte(body), Header: http.Header{"Content-Type": {"a/b"}}}
 		r.Header.Set("X-HubSpot-Signature-Version", c.version)
 		r.Header.Set(c.header, "t=1,v0=00")
-		made, err := s.signer.Sign(r, resign.Original{SecretID: s.source.SecretInfo[1].ID}, 0, now)
+		made, err := s.signer.Sign(r, providers.OriginalRequest{SecretID: s.source.SecretInfo[1].ID}, 0, now)
 		if got := r.Header.Get(c.header); err != nil || !strings.Contains(got, c.want) || !slices.Contains(made, c.want) {
 			t.Errorf("%s: Sign = %q, %v with %s: %s, want %s", c.provider, made, err, c.header, got, c.want)
 		}

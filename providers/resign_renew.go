@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"slices"
 	"time"
-
-	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
 // A renewal changes only the time of a signature. So unlike Sign, it takes nothing on trust: each new signature
@@ -40,7 +38,7 @@ type validSignature struct {
 	keys   [][]signingKey // as from chooseKeys
 }
 
-func (s *resigner) Renew(r *resign.Request, now time.Time) (signatures []string) {
+func (s *resigner) Renew(r *ResignRequest, now time.Time) (signatures []string) {
 	if !s.scheme.Renewable {
 		return nil
 	}
@@ -68,7 +66,7 @@ func (s *resigner) Renew(r *resign.Request, now time.Time) (signatures []string)
 }
 
 // validSignatures returns the signatures of the request that match, whatever their age.
-func (s *resigner) validSignatures(r *resign.Request) (valid []validSignature) {
+func (s *resigner) validSignatures(r *ResignRequest) (valid []validSignature) {
 	for _, signer := range append([]*resigner{s}, s.othersOf(r)...) {
 		lacksTime := signer.timestamp != nil && signer.signedTime(r) == ""
 		if lacksTime {
@@ -82,7 +80,7 @@ func (s *resigner) validSignatures(r *resign.Request) (valid []validSignature) {
 }
 
 // usedKeys returns one key for each secret whose signature the request has. During a rotation, that can be two.
-func (s *resigner) usedKeys(r *resign.Request) (used [][]signingKey) {
+func (s *resigner) usedKeys(r *ResignRequest) (used [][]signingKey) {
 	for i, key := range s.keys {
 		isKnown := slices.ContainsFunc(used, func(keys []signingKey) bool { return keys[0].secret == key.secret })
 		if isKnown || s.signedBy(r, s.keys[i:i+1]) == nil {

@@ -9,8 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
 // dependent is a header or parameter that a requirement ties to the body or the path, such as Twilio's bodySHA256.
@@ -43,7 +41,7 @@ func (s *resigner) compileDependents() {
 	}
 }
 
-func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, now time.Time) ([]string, error) {
+func (s *resigner) Sign(r *ResignRequest, original OriginalRequest, retry int, now time.Time) ([]string, error) {
 	keys, err := s.chooseKeys(r, original, retry)
 	if err != nil {
 		return nil, err
@@ -67,7 +65,7 @@ func (s *resigner) Sign(r *resign.Request, original resign.Original, retry int, 
 	return made, nil
 }
 
-func (s *resigner) setDependents(r *resign.Request) {
+func (s *resigner) setDependents(r *ResignRequest) {
 	for _, d := range s.dependents {
 		var text string
 		s.read(r, func(c *requestState) { text, _ = d.value(c) })
@@ -76,9 +74,9 @@ func (s *resigner) setDependents(r *resign.Request) {
 }
 
 // signWith sets the time and the signature that s describes, and returns its signatures. keys is as from chooseKeys.
-func (s *resigner) signWith(r *resign.Request, keys [][]signingKey, mask bool, now time.Time) (_ []string, err error) {
+func (s *resigner) signWith(r *ResignRequest, keys [][]signingKey, mask bool, now time.Time) (_ []string, err error) {
 	field := s.readField(r)
-	plain := s.scheme.Kind == resign.PlainSecret
+	plain := s.scheme.Kind == SchemePlainSecret
 	if !s.setTime(r, field, now) && !plain && len(keys) == 1 && s.signedBy(r, keys[0]) != nil {
 		return s.presentSignatures(r), nil // the provider would send the same signature again
 	}
@@ -157,7 +155,7 @@ func secretForms(secret string) (forms []string) {
 }
 
 // presentSignatures returns the signatures that the request has.
-func (s *resigner) presentSignatures(r *resign.Request) (texts []string) {
+func (s *resigner) presentSignatures(r *ResignRequest) (texts []string) {
 	s.readParts(r, func(c *requestState, _ []byte) bool {
 		s.candidates(c)
 		for _, candidate := range c.candidates {
@@ -189,7 +187,7 @@ func (s *resigner) signatures(c *requestState, keys [][]signingKey) ([]string, e
 
 // readParts calls do for each part of the request that has a signature of its own, until do returns false. Usually the
 // only part is the whole request.
-func (s *resigner) readParts(r *resign.Request, do func(c *requestState, part []byte) bool) {
+func (s *resigner) readParts(r *ResignRequest, do func(c *requestState, part []byte) bool) {
 	s.read(r, func(c *requestState) {
 		each := s.v.spec.signature.each
 		if each == nil {
@@ -210,7 +208,7 @@ func (s *resigner) readParts(r *resign.Request, do func(c *requestState, part []
 }
 
 // setTime replaces the signed time, and reports whether it has.
-func (s *resigner) setTime(r *resign.Request, field *signatureField, now time.Time) bool {
+func (s *resigner) setTime(r *ResignRequest, field *signatureField, now time.Time) bool {
 	ts := s.v.spec.timestamp
 	if ts.in == nil || s.keepsTime {
 		return false
@@ -224,7 +222,7 @@ func (s *resigner) setTime(r *resign.Request, field *signatureField, now time.Ti
 }
 
 // signedTime returns the request's timestamp as it is written, or "". The sheet must have a timestamp.
-func (s *resigner) signedTime(r *resign.Request) (text string) {
+func (s *resigner) signedTime(r *ResignRequest) (text string) {
 	s.read(r, func(c *requestState) {
 		s.candidates(c)
 		text, _ = s.timestamp(c)
@@ -260,7 +258,7 @@ type signatureField struct {
 // versionedPair matches the names of signatures in other versions of a scheme, which cover the old time.
 var versionedPair = regexp.MustCompile(`^v\d`)
 
-func (s *resigner) readField(r *resign.Request) *signatureField {
+func (s *resigner) readField(r *ResignRequest) *signatureField {
 	sig := &s.v.spec.signature
 	f := &signatureField{name: sig.pairName(s.v.build), list: make([]string, sig.list.from)}
 	s.read(r, func(c *requestState) {
@@ -289,7 +287,7 @@ func (f *signatureField) pair(name string) int {
 }
 
 // set writes a text to a place, which may be within the field.
-func (f *signatureField) set(r *resign.Request, p place, text string) {
+func (f *signatureField) set(r *ResignRequest, p place, text string) {
 	switch {
 	case p.kind == inItem && p.index < len(f.list):
 		f.list[p.index] = text

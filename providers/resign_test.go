@@ -9,14 +9,13 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
 // resignable is a mock source with its verifier and its signer.
 type resignable struct {
 	*providers.Verifier
-	signer resign.Signer
+	signer providers.Resigner
 	source *inbox.Source
 }
 
@@ -61,10 +60,10 @@ func TestResignIgnoresItemsWithinAnItem(t *testing.T) {
 		t.Fatal(err)
 	}
 	for stored, envelope := range map[string]string{"now": items[0].Envelope, "by an earlier release": ""} {
-		r := &resign.Request{Header: http.Header{}, Body: adyen.signer.Batch(items[0].Body, envelope)}
-		original := resign.Original{SecretID: adyen.source.SecretInfo[0].ID, IsItem: envelope != ""}
+		r := &providers.ResignRequest{Header: http.Header{}, Body: adyen.signer.Batch(items[0].Body, envelope)}
+		original := providers.OriginalRequest{SecretID: adyen.source.SecretInfo[0].ID, IsItem: envelope != ""}
 		_, err := adyen.signer.Sign(r, original, 0, now)
-		if !bytes.Contains(r.Body, []byte(forged)) || errors.Is(err, resign.ErrUnverified) != (envelope == "") {
+		if !bytes.Contains(r.Body, []byte(forged)) || errors.Is(err, providers.ErrUnverified) != (envelope == "") {
 			t.Errorf("for an item that was stored %s, Sign = %v with the body %s", stored, err, r.Body)
 		}
 	}
@@ -78,8 +77,8 @@ func TestResignKeepsOtherEndpointsApart(t *testing.T) {
 		s.SecretInfo = inbox.DescribeSecrets(s.Secrets, nil, now)
 		s.SecretInfo[1].NotAfter, s.SecretInfo[2].NotAfter = now.Add(time.Hour), now.Add(time.Hour)
 	})
-	r := &resign.Request{Header: http.Header{}, Body: []byte(`{"id":"evt_1"}`)}
-	signatures, err := stripe.signer.Sign(r, resign.Original{SecretID: stripe.source.SecretInfo[2].ID}, 1, now)
+	r := &providers.ResignRequest{Header: http.Header{}, Body: []byte(`{"id":"evt_1"}`)}
+	signatures, err := stripe.signer.Sign(r, providers.OriginalRequest{SecretID: stripe.source.SecretInfo[2].ID}, 1, now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,8 +97,8 @@ func TestResignReturnsKeptSignatures(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := request.Header.Get("X-Hub-Signature-256")
-	signatures, err := github.signer.Sign(&resign.Request{Header: request.Header, Body: request.Body},
-		resign.Original{}, 0, now.Add(time.Hour))
+	signatures, err := github.signer.Sign(&providers.ResignRequest{Header: request.Header, Body: request.Body},
+		providers.OriginalRequest{}, 0, now.Add(time.Hour))
 	if err != nil || len(signatures) != 2 || "sha256="+signatures[0] != want {
 		t.Errorf("Sign = %q, %v, want the signature of %s and the one with SHA-1", signatures, err, want)
 	}
@@ -109,9 +108,9 @@ func TestResignReturnsKeptSignatures(t *testing.T) {
 func TestResignReplacesEverySignature(t *testing.T) {
 	t.Parallel()
 	mailgun := newResignable(t, "mailgun", `{"timestamp": {"tolerance": "24h"}}`, nil)
-	r := &resign.Request{Header: http.Header{}, Body: []byte(
+	r := &providers.ResignRequest{Header: http.Header{}, Body: []byte(
 		`{"signature": {"timestamp": "1", "token": "t", "signature": "00", "parent-signature": "11"}}`)}
-	signatures, err := mailgun.signer.Sign(r, resign.Original{Trusted: true}, 0, now)
+	signatures, err := mailgun.signer.Sign(r, providers.OriginalRequest{Trusted: true}, 0, now)
 	if err != nil || bytes.Count(r.Body, []byte(signatures[0])) != 2 {
 		t.Errorf("Sign = %v with the body %s, want the new signature twice", err, r.Body)
 	}
@@ -121,8 +120,8 @@ func TestResignTriesEachReadingOfAToken(t *testing.T) {
 	t.Parallel()
 	okta := newResignable(t, "okta", "{}", func(s *inbox.Source) { s.Secrets = []inbox.Secret{"key=k7Qm2Xv9Lr4Tz8Wc"} })
 	for retry, want := range []string{"k7Qm2Xv9Lr4Tz8Wc", "key=k7Qm2Xv9Lr4Tz8Wc", "k7Qm2Xv9Lr4Tz8Wc"} {
-		r := &resign.Request{Header: http.Header{}}
-		_, err := okta.signer.Sign(r, resign.Original{Trusted: true}, retry, now)
+		r := &providers.ResignRequest{Header: http.Header{}}
+		_, err := okta.signer.Sign(r, providers.OriginalRequest{Trusted: true}, retry, now)
 		if got := r.Header.Get("Authorization"); err != nil || got != want {
 			t.Errorf("after %d failures, Sign = %v with the token %q, want %q", retry, err, got, want)
 		}

@@ -3,13 +3,58 @@ package providers
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
 )
 
+// Setup is what a sheet says about one source under the key setup. These facts matter when a source is entered, and
+// never when a request is verified.
+type Setup struct {
+	URLAs       string   // how the app gives the provider its URL, such as "each order's notifyUrl"; "" if it doesn't
+	OrDashboard bool     // the URL can also be entered at the provider
+	KeepQuery   []string // the parameters that apps add to that URL, and whose names look like credentials
+	// OrderNeeds is the name of the additional secret without which messages have no ordering key. It is "" if none is
+	// needed, or if the source is known to have it.
+	OrderNeeds string
+	Config     []ConfigChoice
+	// SignedConfig has the names of the configs that are part of the signed text. It follows from the key signed.
+	SignedConfig []string
+	// AlsoUnsigned is the sheet's key also_unsigned. It decides when unsigned requests make the source fail.
+	AlsoUnsigned bool
+}
+
+// ConfigChoice is a config for which the provider has a fixed set of values.
+type ConfigChoice struct {
+	Name    string
+	Among   []string
+	All     string   // the word that stands for all of Among; "" if there is none
+	InTests []string // further values, which only the provider's tools for testing send
+	Given   []string // the source's own values
+}
+
+// MeansAll reports whether the source's only value is the word for all.
+func (c ConfigChoice) MeansAll() bool {
+	return c.All != "" && len(c.Given) == 1 && strings.EqualFold(c.Given[0], c.All)
+}
+
+// Unknown returns the number of the source's values that the provider never sends.
+func (c ConfigChoice) Unknown() (n int) {
+	for _, value := range c.Given {
+		if !slices.Contains(c.Among, value) && !slices.Contains(c.InTests, value) {
+			n++
+		}
+	}
+	return n
+}
+
+// Allowed describes the values for people.
+func (c ConfigChoice) Allowed() string {
+	return strings.Join(c.Among, " or ") + `, or a list such as ["` + strings.Join(c.Among, `", "`) + `"]`
+}
+
 // setup reads the key of that name.
-func (r *reader) setup(to *sheetsetup.Facts) func(node) {
+func (r *reader) setup(to *Setup) func(node) {
 	return func(n node) {
 		r.object(n, map[string]func(node){
 			"url_as":       r.text(&to.URLAs),
@@ -21,14 +66,14 @@ func (r *reader) setup(to *sheetsetup.Facts) func(node) {
 	}
 }
 
-func (r *reader) configChoices(to *[]sheetsetup.Choice) func(node) {
+func (r *reader) configChoices(to *[]ConfigChoice) func(node) {
 	return func(n node) {
 		if !r.is(n, kindObject) {
 			return
 		}
 		*to = nil
 		for _, f := range n.fields {
-			c := sheetsetup.Choice{Name: f.name}
+			c := ConfigChoice{Name: f.name}
 			r.object(f.value, map[string]func(node){
 				"among": r.texts(&c.Among), "all": r.text(&c.All), "in_tests": r.texts(&c.InTests),
 			})
@@ -57,10 +102,10 @@ func (s *spec) checkSetup(at string) (errs []error) {
 
 // Setup returns the facts with which inboxd connect and the API complete and check a source. They are empty if its
 // provider or variant is unknown.
-func (c *Catalog) Setup(src *inbox.Source) sheetsetup.Facts {
+func (c *Catalog) Setup(src *inbox.Source) Setup {
 	configured, _, err := c.configured(src)
 	if err != nil {
-		return sheetsetup.Facts{}
+		return Setup{}
 	}
 	facts := configured.setup
 	facts.AlsoUnsigned = c.alsoUnsigned(src.Provider)

@@ -5,10 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
-
-	"github.com/inboxd/inboxd/internal/lib/resign"
 )
 
 // spec is the parsed content of a sheet; the package documentation lists its keys. Reading another node into a spec
@@ -39,7 +35,7 @@ type spec struct {
 	// Only handlers with as_provider need these.
 	sentAt     *place
 	others     []otherSignature
-	answerRule resign.AnswerRule // nil if the provider reads only the status
+	answerRule AnswerRule // nil if the provider reads only the status
 
 	lookupKeys []string // suggestions for the source's setting of that name
 
@@ -64,7 +60,7 @@ type spec struct {
 	advice        []string
 	caveats       []string
 	urlWithout    []string // words that the vendor refuses in a URL
-	setup         sheetsetup.Facts
+	setup         Setup
 }
 
 // named is a name with its description for operators.

@@ -13,9 +13,9 @@ import (
 // maxUnix is the end of the year 9999. Far beyond it time.Time wraps around to the past.
 const maxUnix = 253402300799
 
-// units are the parsers for timestamps. Each accepts only unambiguous text, because a signed timestamp decides whether
-// a request is a replay.
-var units = map[string]func(string) (time.Time, bool){
+// timeUnits are the parsers for timestamps. Each accepts only unambiguous text, because a signed timestamp decides
+// whether a request is a replay.
+var timeUnits = map[string]func(string) (time.Time, bool){
 	"s": func(text string) (time.Time, bool) {
 		n, ok := parseUnix(text)
 		return time.Unix(n, 0), ok && n <= maxUnix
@@ -59,16 +59,16 @@ func local(zone string) func(string) (time.Time, bool) {
 	return func(text string) (time.Time, bool) { return parseDate(text, zones[zone], time.DateTime) }
 }
 
-// parseEventTime accepts more formats than units, because an event time doesn't affect security. It adds other forms
-// of ISO 8601, email dates, local times without separators (M-Pesa), and numbers with a fraction (Mailgun), an
+// parseEventTime accepts more formats than timeUnits, because an event time doesn't affect security. It adds other
+// forms of ISO 8601, email dates, local times without separators (M-Pesa), and numbers with a fraction (Mailgun), an
 // exponent or more digits.
 func parseEventTime(unit, text string) (time.Time, bool) {
-	if t, ok := units[unit](text); ok {
+	if t, ok := timeUnits[unit](text); ok {
 		return t, true
 	}
 	if usual := withUsualSeparators(text); usual != text {
 		text = usual
-		if t, ok := units[unit](text); ok {
+		if t, ok := timeUnits[unit](text); ok {
 			return t, true
 		}
 	}
@@ -185,7 +185,7 @@ func parseUnix(text string) (int64, bool) {
 	return int64(n), err == nil
 }
 
-func unitNames() []string { return slices.Sorted(maps.Keys(units)) }
+func unitNames() []string { return slices.Sorted(maps.Keys(timeUnits)) }
 
 // formatTime writes a time as a vendor does.
 func formatTime(t time.Time, unit string) string {

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -118,9 +117,9 @@ func TestUnsignedKindGetsNoSignature(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	out := &resign.Request{Query: r.RawQuery, Header: r.Header, Body: r.Body}
-	if made, err := signer.Sign(out, resign.Original{}, 0, now); !errors.Is(err, resign.ErrUnverified) {
-		t.Errorf("Sign = %q, %v, want %v", made, err, resign.ErrUnverified)
+	out := &providers.ResignRequest{Query: r.RawQuery, Header: r.Header, Body: r.Body}
+	if made, err := signer.Sign(out, providers.OriginalRequest{}, 0, now); !errors.Is(err, providers.ErrUnverified) {
+		t.Errorf("Sign = %q, %v, want %v", made, err, providers.ErrUnverified)
 	}
 	if made := signer.Renew(out, now); made != nil {
 		t.Errorf("Renew = %q, want nothing", made)

@@ -7,7 +7,16 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
+)
+
+// These are passages of warnings. inboxd connect recognizes them, and prints a shorter text.
+const (
+	// BodyUnsigned begins the warning about a signature that is also valid for another body.
+	BodyUnsigned = "The signature doesn't protect the body."
+
+	// ReplayAdvice ends each warning about something that a signature doesn't cover.
+	ReplayAdvice = "If the source has no path token, add one, so that its URL is secret too. In handlers, rely " +
+		"on signed fields or on the vendor's API."
 )
 
 // Warnings explains how a source's messages can be forged or missed, and how to prevent it. It returns the sheet's
@@ -64,8 +73,8 @@ var keyLabels = map[string]string{
 func (s *spec) allWarnings() []string {
 	warnings := slices.Clone(s.warnings)
 	if s.leavesBodyUnsigned() {
-		warnings = append(warnings, sheetsetup.BodyUnsigned+" Anyone who has seen a request can resend it "+
-			"with another body, and so choose the id, the type and the keys. "+sheetsetup.ReplayAdvice)
+		warnings = append(warnings, BodyUnsigned+" Anyone who has seen a request can resend it "+
+			"with another body, and so choose the id, the type and the keys. "+ReplayAdvice)
 	}
 	if s.signature.unsigned != nil {
 		warnings = append(warnings, "The vendor sends some types without a signature, so anyone who knows the URL can "+
@@ -91,7 +100,7 @@ func (s *spec) allWarnings() []string {
 	}
 	if len(places) > 0 {
 		warnings = append(warnings, "The signature doesn't cover "+strings.Join(places, ", ")+
-			". Anyone who has seen a request can resend it with other values there. "+sheetsetup.ReplayAdvice)
+			". Anyone who has seen a request can resend it with other values there. "+ReplayAdvice)
 	}
 	return warnings
 }

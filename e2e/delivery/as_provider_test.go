@@ -17,7 +17,6 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/testing/eventstest"
 	"github.com/inboxd/inboxd/internal/testing/long"
 	"github.com/inboxd/inboxd/providers"
@@ -140,7 +139,7 @@ func TestAsProviderForEverySheet(t *testing.T) {
 		for _, variant := range p.VariantNames() {
 			mock, _ := catalog.Mock(provider, variant)
 			scheme, _ := catalog.ResignScheme(mock)
-			if scheme.Kind != resign.SharedSecret && scheme.Kind != resign.PlainSecret {
+			if scheme.Kind != providers.SchemeSharedSecret && scheme.Kind != providers.SchemePlainSecret {
 				continue
 			}
 			var settings map[string]any
@@ -335,7 +334,8 @@ func TestAsProviderSettings(t *testing.T) {
 		i.Expect(t, 0, "sources create "+provider+" --mock --provider "+provider)
 	}
 	const create = "handlers create --to http://127.0.0.1:9 "
-	i.Expect(t, 0, create+"plain --source linear", "expires after about 5m", "inboxd handlers change plain --as-provider")
+	i.Expect(t, 0, create+"plain --source linear", "expires after about 5 min",
+		"inboxd handlers change plain --as-provider")
 	i.Expect(t, 0, "sources create standard --mock --provider standard-webhooks")
 	i.Expect(t, 0, create+"shared-headers --source standard", "inboxd handlers change shared-headers --as-provider")
 	i.Expect(t, 0, "sources create hubspot --mock --provider hubspot --new-path-token")
@@ -357,7 +357,7 @@ func TestAsProviderSettings(t *testing.T) {
 	i.Expect(t, 0, "handlers change keys --as-provider=false")
 
 	for provider, want := range map[string]string{
-		"stripe": "signs each attempt again. The provider's own signature expires after about 5m",
+		"stripe": "signs each attempt again. The provider's own signature expires after about 5 min",
 		"github": "doesn't expire", "twilio": "set the signed URL", "wise": "can't sign", "chargebee": "names the source",
 	} {
 		if out := rig.Local(t, 0, "providers", "show", provider); !strings.Contains(out, want) {

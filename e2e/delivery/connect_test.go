@@ -16,7 +16,6 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -76,7 +75,7 @@ func TestConnectForEverySheet(t *testing.T) {
 			to := app.URL
 			if scheme, _ := catalog.ResignScheme(mock); withLibrary[name] != "" {
 				to = libraries
-			} else if scheme.Kind != resign.Token { // connect says that it isn't passed on
+			} else if scheme.Kind != providers.SchemeToken { // connect says that it isn't passed on
 				verifiers.Store("/"+name, verifier)
 			}
 			args := append([]string{

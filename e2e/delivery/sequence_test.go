@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/testing/mocksource"
 	"github.com/inboxd/inboxd/providers"
 )
@@ -139,7 +138,7 @@ func (r *sequenceRun) connect(t *testing.T, catalog *providers.Catalog, c comman
 	t.Helper()
 	r.name = cmp.Or(c.flag("--name"), c[1])
 	c, app := r.prepare(t, catalog, c)
-	if scheme, _ := catalog.ResignScheme(&r.vendor.source); scheme.Kind != resign.Token {
+	if scheme, _ := catalog.ResignScheme(&r.vendor.source); scheme.Kind != providers.SchemeToken {
 		r.library = r.vendor.verifier(t, update{})
 	}
 	return r.createSource(t, append(c, "--to", app))

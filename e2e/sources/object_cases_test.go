@@ -18,7 +18,6 @@ import (
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/testing/installed"
 	"github.com/inboxd/inboxd/providers"
 	"github.com/inboxd/inboxd/providers/vector"
@@ -139,8 +138,8 @@ func (c objectCase) request(
 		r.RawQuery, source.SecretInfo = fill(c.Query), inbox.DescribeSecrets(source.Secrets, nil, at)
 		signer, err := catalog.Resigner(source)
 		must(err)
-		again := &resign.Request{Query: r.RawQuery, Header: r.Header, Body: r.Body}
-		_, err = signer.Sign(again, resign.Original{Trusted: true}, 0, at)
+		again := &providers.ResignRequest{Query: r.RawQuery, Header: r.Header, Body: r.Body}
+		_, err = signer.Sign(again, providers.OriginalRequest{Trusted: true}, 0, at)
 		must(err)
 	}
 	for name, value := range c.Headers {

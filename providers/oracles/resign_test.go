@@ -6,7 +6,6 @@ import (
 
 	"github.com/google/go-github/v93/github"
 
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -30,7 +29,7 @@ func TestLibrariesAcceptRenewedRequests(t *testing.T) {
 		source, _ := catalog.Mock(o.provider, o.variant)
 		signer, err := catalog.Resigner(source)
 		must(err)
-		if signer.Scheme().Kind != resign.SharedSecret {
+		if signer.Scheme().Kind != providers.SchemeSharedSecret {
 			continue
 		}
 		const url = "https://app.example/in"
@@ -38,8 +37,8 @@ func TestLibrariesAcceptRenewedRequests(t *testing.T) {
 		must(err)
 		sent, err := sender.Sign(providers.Draft{Path: "/in", URL: url, Now: time.Now().Add(-24 * time.Hour)})
 		must(err)
-		r := &resign.Request{URL: url, Query: sent.RawQuery, Header: sent.Header, Body: sent.Body}
-		_, err = signer.Sign(r, resign.Original{Trusted: true}, 0, time.Now())
+		r := &providers.ResignRequest{URL: url, Query: sent.RawQuery, Header: sent.Header, Body: sent.Body}
+		_, err = signer.Sign(r, providers.OriginalRequest{Trusted: true}, 0, time.Now())
 		must(err)
 		sent.Body = r.Body
 		must(o.verify(source.Secrets[0].Reveal(), sent))

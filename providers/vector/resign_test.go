@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -48,7 +47,7 @@ func resignVector(t *testing.T, catalog *providers.Catalog, v *Vector) bool {
 	if source == nil {
 		return false
 	}
-	if scheme, _ := catalog.ResignScheme(source); scheme.Kind != resign.SharedSecret {
+	if scheme, _ := catalog.ResignScheme(source); scheme.Kind != providers.SchemeSharedSecret {
 		return false
 	}
 	rotated := *source
@@ -61,14 +60,14 @@ func resignVector(t *testing.T, catalog *providers.Catalog, v *Vector) bool {
 
 	for name, app := range map[string]*inbox.Source{"the same secret": source, "a new secret": &rotated} {
 		for _, item := range items {
-			original := resign.Original{URL: request.URL, IsItem: item.Part}
+			original := providers.OriginalRequest{URL: request.URL, IsItem: item.Part}
 			if item.Secret >= 0 {
 				original.SecretID = source.SecretInfo[item.Secret].ID
 			}
 			got, err := resignItem(catalog, app, request, item, original)
 			switch {
 			case item.Secret < 0:
-				if !errors.Is(err, resign.ErrUnverified) {
+				if !errors.Is(err, providers.ErrUnverified) {
 					t.Errorf("%s, %s: signing an unsigned message = %v, want ErrUnverified", v.Provider, v.Name, err)
 				}
 			case err != nil:
@@ -109,14 +108,14 @@ func acceptedBy(catalog *providers.Catalog, v *Vector) (*inbox.Source, *provider
 // resignItem signs one message of a request for the source app, and returns what that source reads.
 func resignItem(
 	catalog *providers.Catalog, app *inbox.Source, received *providers.Request, item providers.Item,
-	original resign.Original,
+	original providers.OriginalRequest,
 ) ([]providers.Item, error) {
 	signer, err := catalog.Resigner(app)
 	if err != nil {
 		return nil, err
 	}
 	later := received.Now.Add(24 * time.Hour)
-	r := &resign.Request{
+	r := &providers.ResignRequest{
 		URL: "https://app.example/hooks", Query: item.Query, Header: received.Header.Clone(),
 		Body: signer.Batch(item.Body, item.Envelope),
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/gateway"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/mocksecret"
 	"github.com/inboxd/inboxd/internal/lib/saved"
 	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/providers"
@@ -88,7 +87,7 @@ func (cmd *SendCommand) throughDatabase(ctx context.Context, c *cli.IO, body []b
 	if err == nil && cmd.To == "" {
 		cmd.To, err = cmd.listener(ctx)
 	}
-	if err == nil && cmd.needsConsent() && !mocksecret.All(source.Secrets) {
+	if err == nil && cmd.needsConsent() && !providers.AreMockSecrets(source.Secrets) {
 		err = confirmRealSource(ctx, c, cmd.Source, true)
 	}
 	if err != nil {

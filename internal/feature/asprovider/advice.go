@@ -8,7 +8,8 @@ import (
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/audience"
-	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/internal/lib/units"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // Fits reports whether as_provider could be set for the handler: it is called over HTTP with the message's own body.
@@ -50,7 +51,7 @@ func (b *Builder) Limits(
 		}
 		scheme, _ := b.Sheets.ResignScheme(source)
 		why := b.whyWithheld(h, source, scheme.Kind)
-		if scheme.Kind == resign.PlainSecret && awaitsGrant(h, source) {
+		if scheme.Kind == providers.SchemePlainSecret && awaitsGrant(h, source) {
 			why += audience.Choose(ctx, "", ": inboxd handlers change "+h.Name+" --as-provider")
 		}
 		if whyUnsigned[scheme.Kind] != "" {
@@ -66,7 +67,7 @@ func (b *Builder) Limits(
 // Lifetime returns how long the signature of a source's provider is valid. It returns 0 if the signature doesn't
 // expire, or if as_provider can't replace it.
 func Lifetime(sheets Sheets, source *inbox.Source) time.Duration {
-	if scheme, err := sheets.ResignScheme(source); err == nil && scheme.Kind == resign.SharedSecret {
+	if scheme, err := sheets.ResignScheme(source); err == nil && scheme.Kind == providers.SchemeSharedSecret {
 		return scheme.Lifetime
 	}
 	return 0
@@ -97,7 +98,7 @@ func Suggest(ctx context.Context, sheets Sheets, h *inbox.Handler, sources []*in
 				"run: inboxd handlers change "+h.Name+" --as-provider")
 			return fmt.Sprintf("The signature of the provider %s expires after about %s. If your app verifies it, the app "+
 				"will refuse later retries and replays. To have each attempt signed again, %s",
-				source.Provider, resign.Short(lifetime), remedy), true
+				source.Provider, units.Duration(lifetime), remedy), true
 		}
 	}
 	return "", false

@@ -6,16 +6,16 @@ import (
 	"fmt"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // AnswerRules are the rules of the sources for which a request stands. A delivery has at most one.
-type AnswerRules []resign.AnswerRule
+type AnswerRules []providers.AnswerRule
 
 // Judge returns nil if there is no rule, or if one of them takes the answer for a success.
-func (rules AnswerRules) Judge(r *Request, answer []byte) (first *resign.WrongAnswer) {
+func (rules AnswerRules) Judge(r *Request, answer []byte) (first *providers.WrongAnswer) {
 	for i, rule := range rules {
-		wrong := rule.Judge(&r.Request, answer)
+		wrong := rule.Judge(&r.ResignRequest, answer)
 		if wrong == nil {
 			return nil
 		}
@@ -26,7 +26,7 @@ func (rules AnswerRules) Judge(r *Request, answer []byte) (first *resign.WrongAn
 	return first
 }
 
-func (rules AnswerRules) with(scheme resign.Scheme) AnswerRules {
+func (rules AnswerRules) with(scheme providers.ResignScheme) AnswerRules {
 	if scheme.Answer == nil {
 		return rules
 	}

@@ -16,14 +16,14 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/lib/subpath"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // Sheets is what the package needs of the providers' sheets.
 type Sheets interface {
-	ResignScheme(*inbox.Source) (resign.Scheme, error)
-	Resigner(*inbox.Source) (resign.Signer, error)
+	ResignScheme(*inbox.Source) (providers.ResignScheme, error)
+	Resigner(*inbox.Source) (providers.Resigner, error)
 }
 
 // Builder builds providers' requests. It is safe for concurrent use.
@@ -39,8 +39,8 @@ type Builder struct {
 	Backlogs *Backlogs
 
 	mu       sync.Mutex
-	snapshot *inbox.Snapshot         // to which signers belong; guarded by mu
-	signers  map[int64]resign.Signer // by source id; guarded by mu
+	snapshot *inbox.Snapshot              // to which signers belong; guarded by mu
+	signers  map[int64]providers.Resigner // by source id; guarded by mu
 }
 
 // Attempt is one request to an app.
@@ -59,7 +59,7 @@ type Attempt struct {
 
 // Request is what the provider would send.
 type Request struct {
-	resign.Request
+	providers.ResignRequest
 	// Signatures were made with the source's secret. Only the app and admins of the source may see them.
 	Signatures []string
 	// Unsigned says why the request has no new signature although the app may need one, or is "".
@@ -123,7 +123,9 @@ func (b *Builder) BuildDelivery(ctx context.Context, c inbox.Claim, m *inbox.Mes
 	return b.build(source, signer, m, a)
 }
 
-func (b *Builder) build(source *inbox.Source, signer resign.Signer, m *inbox.Message, a Attempt) (*Request, error) {
+func (b *Builder) build(
+	source *inbox.Source, signer providers.Resigner, m *inbox.Message, a Attempt,
+) (*Request, error) {
 	path, ok := subpath.Clean(m.Headers.Path()) // again, because the message may be from an archive's file
 	if !ok {
 		return nil, errors.New("the message's path must have " + subpath.Rule)
@@ -140,7 +142,7 @@ func (b *Builder) build(source *inbox.Source, signer resign.Signer, m *inbox.Mes
 		}
 		return r, nil
 	}
-	restoreHeaders(r.Header, signer.Headers(&r.Request))
+	restoreHeaders(r.Header, signer.Headers(&r.ResignRequest))
 	r.Body = signer.Batch(r.Body, m.Headers.Envelope())
 
 	r.Withheld = a.withheld != ""
@@ -149,28 +151,30 @@ func (b *Builder) build(source *inbox.Source, signer resign.Signer, m *inbox.Mes
 	r.Unsigned = cmp.Or(a.withheld, b.whyWithheld(a.Handler, source, kind))
 	switch {
 	case r.Unsigned != "" && a.Handler != nil:
-	case kind != resign.SharedSecret && kind != resign.PlainSecret:
+	case kind != providers.SchemeSharedSecret && kind != providers.SchemePlainSecret:
 		r.Unsigned = whyUnsigned[kind]
 	case a.Handler != nil && !a.Handler.SubscribesTo(source.Name):
 		// The handler's URL may have been set by somebody who is no admin of this source.
 		r.Unsigned = "the handler doesn't subscribe to the source " + source.Name
 	default:
-		err = b.sign(signer, r, a, resign.Original{
+		err = b.sign(signer, r, a, providers.OriginalRequest{
 			URL:      source.URL(b.PublicURL, inbox.SourcePath(source.Name), m.Headers.Query()),
 			SecretID: m.Headers.SecretID(), IsItem: m.Headers.Envelope() != "", Trusted: host != "",
 		})
 	}
-	if errors.Is(err, resign.ErrUnverified) {
+	if errors.Is(err, providers.ErrUnverified) {
 		r.Unsigned = err.Error()
 		err = nil
 	}
 	return r, err
 }
 
-func (b *Builder) sign(signer resign.Signer, r *Request, a Attempt, original resign.Original) (err error) {
+func (b *Builder) sign(
+	signer providers.Resigner, r *Request, a Attempt, original providers.OriginalRequest,
+) (err error) {
 	original.Mask = a.Handler == nil
-	r.Signatures, err = signer.Sign(&r.Request, original, a.Retry, b.Clock())
-	if signer.Scheme().Kind == resign.PlainSecret {
+	r.Signatures, err = signer.Sign(&r.ResignRequest, original, a.Retry, b.Clock())
+	if signer.Scheme().Kind == providers.SchemePlainSecret {
 		r.Query = appendQuery(a.URL.RawQuery, r.Query) // a token in the handler's own URL wins
 		if original.Mask {
 			r.Query = strings.ReplaceAll(r.Query, "=%2A%2A%2A", "=***")
@@ -179,14 +183,14 @@ func (b *Builder) sign(signer resign.Signer, r *Request, a Attempt, original res
 	return err
 }
 
-var whyUnsigned = map[resign.Kind]string{
-	resign.PrivateKey: "only the provider has the private key",
-	resign.Token:      "only the provider can issue its tokens",
+var whyUnsigned = map[providers.SchemeKind]string{
+	providers.SchemePrivateKey: "only the provider has the private key",
+	providers.SchemeToken:      "only the provider can issue its tokens",
 }
 
 // signer returns the signer of a source, or nil if the source is nil or gets no webhooks. snapshot is nil if the source
 // is from none.
-func (b *Builder) signer(snapshot *inbox.Snapshot, source *inbox.Source) (resign.Signer, error) {
+func (b *Builder) signer(snapshot *inbox.Snapshot, source *inbox.Source) (providers.Resigner, error) {
 	if source == nil || !source.TakesRequests() {
 		return nil, nil
 	}
@@ -200,7 +204,7 @@ func (b *Builder) signer(snapshot *inbox.Snapshot, source *inbox.Source) (resign
 	defer b.mu.Unlock()
 	if b.snapshot != snapshot {
 		b.snapshot = snapshot
-		b.signers = make(map[int64]resign.Signer)
+		b.signers = make(map[int64]providers.Resigner)
 	}
 	if b.signers[source.ID] == nil {
 		signer, err := b.newSigner(source)
@@ -212,7 +216,7 @@ func (b *Builder) signer(snapshot *inbox.Snapshot, source *inbox.Source) (resign
 	return b.signers[source.ID], nil
 }
 
-func (b *Builder) newSigner(source *inbox.Source) (resign.Signer, error) {
+func (b *Builder) newSigner(source *inbox.Source) (providers.Resigner, error) {
 	signer, err := b.Sheets.Resigner(source)
 	if err != nil {
 		return nil, fmt.Errorf("this instance can't use the source %s: %w", source.Name, err)
@@ -226,12 +230,12 @@ func (a *Attempt) signedURL() string {
 
 // appendQuery appends the provider's parameters to those of the handler's URL. It omits the names that this URL has,
 // because a query is rarely signed, and must not replace a value such as the app's own token.
-func appendQuery(own, providers string) string {
-	if own == "" || providers == "" {
-		return own + providers
+func appendQuery(own, sent string) string {
+	if own == "" || sent == "" {
+		return own + sent
 	}
 	taken, _ := url.ParseQuery(own) // it returns the parameters that it can read
-	added := slices.DeleteFunc(strings.Split(providers, "&"), func(parameter string) bool {
+	added := slices.DeleteFunc(strings.Split(sent, "&"), func(parameter string) bool {
 		name, _, _ := strings.Cut(parameter, "=")
 		name, _ = url.QueryUnescape(name)
 		return taken.Has(name) || slices.Contains(strings.Split(own, "&"), parameter)

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // pingSource returns the first of the handler's sources whose sheet has a ping, or nil.
@@ -30,12 +30,12 @@ func (b *Builder) Ping(a Attempt) (*Request, error) {
 	if signer == nil {
 		return nil, err
 	}
-	r := &Request{Request: *signer.Ping(a.signedURL(), b.Clock())}
-	restoreHeaders(a.Header, signer.Headers(&r.Request))
+	r := &Request{ResignRequest: *signer.Ping(a.signedURL(), b.Clock())}
+	restoreHeaders(a.Header, signer.Headers(&r.ResignRequest))
 	maps.Copy(a.Header, r.Header)
 	r.Header = a.Header
 	r.Query = appendQuery(a.URL.RawQuery, r.Query)
-	return r, b.sign(signer, r, a, resign.Original{Trusted: true})
+	return r, b.sign(signer, r, a, providers.OriginalRequest{Trusted: true})
 }
 
 // DescribePing says how the handler's ping is signed, and what else it lacks.

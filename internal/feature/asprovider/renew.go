@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // alwaysYoung is the age below which no signature is renewed. It spares most attempts even the search for their source.
@@ -33,7 +33,7 @@ func (b *Builder) Renew(h *inbox.Handler, m *inbox.Message, header http.Header, 
 	}
 
 	received := receivedHeader(m)
-	r := &resign.Request{
+	r := &providers.ResignRequest{
 		URL: source.URL(b.PublicURL, inbox.SourcePath(source.Name), ""), Query: m.Headers.Query(),
 		Header: received, Body: m.Body,
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // A password or token lets its holder send any event. So a handler gets one only after an admin has asked for that, and
@@ -16,7 +16,7 @@ func grantOf(source *inbox.Source) string { return fmt.Sprintf("%d/%s", source.I
 // SendsSecret reports whether a source's provider sends a password or token instead of a signature.
 func (b *Builder) SendsSecret(source *inbox.Source) bool {
 	scheme, _ := b.Sheets.ResignScheme(source)
-	return scheme.Kind == resign.PlainSecret
+	return scheme.Kind == providers.SchemePlainSecret
 }
 
 // Grant sets h.SecretGrants. sources include those that h names. The sources that are named in unchanged keep a grant,
@@ -52,10 +52,10 @@ func awaitsGrant(h *inbox.Handler, source *inbox.Source) bool {
 }
 
 // whyWithheld says why a handler doesn't get a source's password or token, or returns "". h is as in Attempt.
-func (b *Builder) whyWithheld(h *inbox.Handler, source *inbox.Source, kind resign.Kind) string {
+func (b *Builder) whyWithheld(h *inbox.Handler, source *inbox.Source, kind providers.SchemeKind) string {
 	const prefix = "the provider sends the secret itself, which "
 	switch {
-	case kind != resign.PlainSecret:
+	case kind != providers.SchemePlainSecret:
 		return ""
 	case h == nil:
 		return prefix + "only handlers get; *** stands in its place"

@@ -3,7 +3,7 @@ package connect
 import (
 	"strings"
 
-	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // This file shortens warnings for the output of inboxd connect. The sheets and the API have their released wording, so
@@ -24,13 +24,13 @@ func BriefWarning(warning string, hasPathToken bool) string {
 			return brief
 		}
 	}
-	if !hasPathToken || !strings.HasSuffix(warning, sheetsetup.ReplayAdvice) {
+	if !hasPathToken || !strings.HasSuffix(warning, providers.ReplayAdvice) {
 		return warning
 	}
 
 	unsigned := "some values, so keep the URL secret"
 	switch {
-	case strings.HasPrefix(warning, sheetsetup.BodyUnsigned):
+	case strings.HasPrefix(warning, providers.BodyUnsigned):
 		unsigned = "the body, so keep the URL secret, and check events with the vendor's API"
 	case strings.Contains(warning, "header:") && !strings.Contains(warning, "body"):
 		unsigned = "some headers, so keep the URL secret"

@@ -8,8 +8,6 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
-	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -44,8 +42,8 @@ type Plan struct {
 	Variant         providers.Variant // the one that the source has
 	Source, Handler []Choice
 
-	scheme resign.Scheme
-	setup  sheetsetup.Facts
+	scheme providers.ResignScheme
+	setup  providers.Setup
 	hasKey bool // the source's messages have an ordering key
 }
 
@@ -116,10 +114,10 @@ func variant(p *providers.Provider, v providers.Variant) []Choice {
 	return []Choice{c}
 }
 
-func pathToken(scheme resign.Scheme, exposure providers.Exposure) []Choice {
+func pathToken(scheme providers.ResignScheme, exposure providers.Exposure) []Choice {
 	c := Choice{Setting: PathToken, Value: true}
 	switch {
-	case scheme.Kind == resign.Nothing:
+	case scheme.Kind == providers.SchemeNothing:
 		c.Reason = "The provider sends no signature, password or token, so the URL must be secret."
 	case scheme.NeedsPathToken, exposure != providers.NotExposed:
 		c.Reason = "The sheet asks for a secret URL, because the signature alone doesn't stop every forgery."
@@ -139,7 +137,7 @@ func gapCheck(p *providers.Provider, source *inbox.Source) []Choice {
 	return []Choice{{Setting: "on_gap", Value: source.OnGap, Reason: "The gap check finds events that never arrived."}}
 }
 
-func asProvider(scheme resign.Scheme) []Choice {
+func asProvider(scheme providers.ResignScheme) []Choice {
 	return []Choice{{Setting: "as_provider", Value: true, Reason: scheme.String()}}
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -51,7 +50,7 @@ func TestPathTokenOfBuiltInSheets(t *testing.T) {
 				source := inbox.Source{Provider: name, Variant: variant, Settings: []byte(settings)}
 				scheme, _ := catalog.ResignScheme(&source)
 				recommended := strings.Contains(strings.Join(catalog.Warnings(&source), " "), "path token")
-				want := recommended || scheme.Kind == resign.Nothing || catalog.Exposure(&source) != providers.NotExposed
+				want := recommended || scheme.Kind == providers.SchemeNothing || catalog.Exposure(&source) != providers.NotExposed
 				if got := choosesPathToken(t, catalog, source); got != want {
 					t.Errorf("%s %s %s: path token = %t, want %t", name, variant, settings, got, want)
 				}

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -30,9 +29,10 @@ func RefusalAdvice(catalog *providers.Catalog, source *inbox.Source, reason stri
 func (p *Plan) signatureAdvice(source *inbox.Source, reason string) (advice string, commands []string) {
 	const orProxy = " isn't the one that the provider signs with, or a proxy has changed the request"
 	var (
-		fetchesKeys = !p.NeedsSecret() && (p.scheme.Kind == resign.PrivateKey || p.scheme.Kind == resign.Token)
-		config      = strings.Join(p.setup.SignedConfig, " or ")
-		show, notes = "inboxd sources get " + source.Name, "inboxd providers show " + source.Provider
+		usesPublicKey = p.scheme.Kind == providers.SchemePrivateKey || p.scheme.Kind == providers.SchemeToken
+		fetchesKeys   = !p.NeedsSecret() && usesPublicKey
+		config        = strings.Join(p.setup.SignedConfig, " or ")
+		show, notes   = "inboxd sources get " + source.Name, "inboxd providers show " + source.Provider
 	)
 	switch {
 	case reason == "unknown_key":

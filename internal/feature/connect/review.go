@@ -7,7 +7,6 @@ import (
 
 	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/mocksecret"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -113,7 +112,9 @@ func reviewSource(s *inbox.Source, plan Plan, arrived map[browse.TypeAtSource]bo
 			"The provider of the source "+s.Name+" acts on the answer to some requests.",
 			v.Decisions+" "+keepAtApp+" Then accept this finding.", "inboxd providers show "+s.Provider))
 	}
-	isMock := func(i inbox.SecretInfo) bool { return i.NotAfter.IsZero() && mocksecret.All([]inbox.Secret{i.Secret}) }
+	isMock := func(i inbox.SecretInfo) bool {
+		return i.NotAfter.IsZero() && providers.AreMockSecrets([]inbox.Secret{i.Secret})
+	}
 	if slices.ContainsFunc(s.SecretInfo, isMock) {
 		found = append(found, missing("mock_secret", "The source "+s.Name+" has a secret that looks like a mock's.",
 			"Without the provider's own secret, real events are refused. An app refuses what is signed with a mock's.",

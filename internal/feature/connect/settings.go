@@ -7,8 +7,6 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/mocksecret"
-	"github.com/inboxd/inboxd/internal/lib/sheetsetup"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -26,8 +24,8 @@ func ExpandConfig(catalog *providers.Catalog, source *inbox.Source) {
 // A mock passes, because its events repeat its config. before is nil for a new source. The catalog may be nil.
 func CheckConfig(catalog *providers.Catalog, before, source *inbox.Source) error {
 	for _, c := range configChoices(catalog, source) {
-		canMatch := len(c.Given) == 0 || c.Unknown() < len(c.Given) || mocksecret.All(source.Secrets)
-		isStored := slices.ContainsFunc(configChoices(catalog, before), func(stored sheetsetup.Choice) bool {
+		canMatch := len(c.Given) == 0 || c.Unknown() < len(c.Given) || providers.AreMockSecrets(source.Secrets)
+		isStored := slices.ContainsFunc(configChoices(catalog, before), func(stored providers.ConfigChoice) bool {
 			return stored.Name == c.Name && slices.Equal(stored.Given, c.Given)
 		})
 		if !canMatch && !isStored {
@@ -67,7 +65,7 @@ func ConfigMistake(catalog *providers.Catalog, source *inbox.Source) string {
 	return ""
 }
 
-func configChoices(catalog *providers.Catalog, source *inbox.Source) []sheetsetup.Choice {
+func configChoices(catalog *providers.Catalog, source *inbox.Source) []providers.ConfigChoice {
 	if catalog == nil || source == nil {
 		return nil
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -178,15 +177,15 @@ func (p *Plan) proof(isNamed bool) string {
 	switch {
 	case p.scheme.CheckFails():
 		return "after inboxd has verified it, but can't rely on the provider's signature"
-	case p.scheme.Kind == resign.SharedSecret:
+	case p.scheme.Kind == providers.SchemeSharedSecret:
 		return "with a valid signature"
-	case p.scheme.Kind == resign.PrivateKey && (p.scheme.Lifetime > 0 || p.scheme.HasTime):
+	case p.scheme.Kind == providers.SchemePrivateKey && (p.scheme.Lifetime > 0 || p.scheme.HasTime):
 		return "with the provider's original signature, which may expire before a late retry"
-	case p.scheme.Kind == resign.PrivateKey:
+	case p.scheme.Kind == providers.SchemePrivateKey:
 		return "with the provider's original signature"
-	case p.scheme.Kind == resign.PlainSecret && isNamed:
+	case p.scheme.Kind == providers.SchemePlainSecret && isNamed:
 		return "with the provider's password or token"
-	case p.scheme.Kind == resign.PlainSecret:
+	case p.scheme.Kind == providers.SchemePlainSecret:
 		return "without the provider's password or token"
 	}
 	return "as the provider sent it, which is without a signature"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/lib/audience"
-	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // keepAtApp is the remedy for requests whose answer is a decision.
@@ -36,7 +36,7 @@ func (p *Plan) Warnings(ctx context.Context, source, handler, url string) (warni
 
 // appWarnings returns the warnings that hold for each app that was written for the provider, not only for the first.
 func (p *Plan) appWarnings(ctx context.Context, source, handler string) (warnings []string) {
-	if p.scheme.Kind == resign.SharedSecret && p.scheme.SignsURL {
+	if p.scheme.Kind == providers.SchemeSharedSecret && p.scheme.SignsURL {
 		warnings = append(warnings, signedURLWarning(ctx, handler))
 	}
 	return append(warnings, withNames(ctx, p.Variant.Advice, source, handler)...)

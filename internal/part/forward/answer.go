@@ -8,15 +8,15 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/internal/lib/retryafter"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // judge reads the handler's response and sets the verdict, error and retry delay in r. token is the OAuth 2 token that
 // was sent with the request, or "". signatures are the provider's, for as_provider. An error page may repeat
 // either, so they are masked. wrong is the result of checkAnswer.
 func (t *httpTarget) judge(
-	h *inbox.Handler, p *prepared, token string, signatures []string, resp *http.Response, wrong *resign.WrongAnswer,
+	h *inbox.Handler, p *prepared, token string, signatures []string, resp *http.Response, wrong *providers.WrongAnswer,
 	r *inbox.Result,
 ) {
 	mask := func(text []byte) []byte {

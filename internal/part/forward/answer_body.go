@@ -20,7 +20,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // maxCheckedAnswer is how many bytes of an answer check_answer reads, before and after decompression.
@@ -56,7 +56,7 @@ func (t *httpTarget) answerRules(ctx context.Context, h *inbox.Handler, c inbox.
 // that part is a required success. The absence of a stated failure isn't one, because the failure may follow.
 func checkAnswer(
 	rules asprovider.AnswerRules, sent *asprovider.Request, resp *http.Response, shortenTimeout func(),
-) (*resign.WrongAnswer, error) {
+) (*providers.WrongAnswer, error) {
 	if len(rules) == 0 || resp.StatusCode != http.StatusOK || resp.Header.Get("Inbox-Result") != "" {
 		return nil, nil
 	}
@@ -216,7 +216,7 @@ func withoutByteOrderMarks(text []byte) []byte {
 }
 
 // judgeWrongAnswer fills in r for a 200 that asks the provider for a resend. It counts as a 500 does.
-func judgeWrongAnswer(h *inbox.Handler, wrong *resign.WrongAnswer, mask func([]byte) []byte, r *inbox.Result) {
+func judgeWrongAnswer(h *inbox.Handler, wrong *providers.WrongAnswer, mask func([]byte) []byte, r *inbox.Result) {
 	text := "answered 200 with " + string(mask([]byte(wrong.Got)))
 	if wrong.Expected == "" {
 		text += "; the provider expects an answer without that"

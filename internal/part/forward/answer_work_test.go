@@ -11,7 +11,6 @@ import (
 
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -20,9 +19,9 @@ var longPage = strings.Repeat("<p>Warning: an undefined index in the shop</p>\n"
 // countingRule refuses every answer, and counts the bytes that it has judged.
 type countingRule struct{ judged *int }
 
-func (r countingRule) Judge(_ *resign.Request, answer []byte) *resign.WrongAnswer {
+func (r countingRule) Judge(_ *providers.ResignRequest, answer []byte) *providers.WrongAnswer {
 	*r.judged += len(answer)
-	return &resign.WrongAnswer{Got: "a page"}
+	return &providers.WrongAnswer{Got: "a page"}
 }
 
 func (countingRule) String() string { return "a success" }

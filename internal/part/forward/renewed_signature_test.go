@@ -13,7 +13,6 @@ import (
 
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/resign"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -149,7 +148,7 @@ func TestOldSignatureOfEverySheet(t *testing.T) {
 				t.Fatal(err)
 			}
 			scheme, _ := catalog.ResignScheme(mock)
-			if scheme.Kind != resign.SharedSecret || provider == "hmac" { // hmac needs settings
+			if scheme.Kind != providers.SchemeSharedSecret || provider == "hmac" { // hmac needs settings
 				continue
 			}
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/queryremark"
 	"github.com/inboxd/inboxd/internal/lib/tally"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // parameterRefusals are the statuses with which apps answer if a parameter is missing. A failure has 200 if the app
@@ -47,7 +47,7 @@ func (db *DB) droppedParameters(ctx context.Context, failures []failure) (map[in
 	_, err := pgx.ForEachRow(rows, []any{&handler, &source, &headers}, func() error {
 		var names []string
 		for _, remark := range inbox.Headers(headers).Remarks() {
-			if name, ok := queryremark.Parameter(remark); ok {
+			if name, ok := providers.DroppedParameter(remark); ok {
 				names = append(names, name)
 			}
 		}

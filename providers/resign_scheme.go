@@ -1,38 +1,40 @@
-package resign
+package providers
 
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/lib/units"
 )
 
-// Kind says what a provider's requests are authenticated with.
-type Kind int
+// SchemeKind says what a provider's requests are authenticated with.
+type SchemeKind int
 
 // The kinds of scheme.
 const (
-	Nothing      Kind = iota
-	SharedSecret      // a signature that everybody with the source's secret can make
-	PrivateKey        // a signature that only the provider can make
-	Token             // a token that only the provider can make; it isn't stored
-	PlainSecret       // the source's secret itself; it isn't stored
+	SchemeNothing      SchemeKind = iota
+	SchemeSharedSecret            // a signature that everybody with the source's secret can make
+	SchemePrivateKey              // a signature that only the provider can make
+	SchemeToken                   // a token that only the provider can make; it isn't stored
+	SchemePlainSecret             // the source's secret itself; it isn't stored
 )
 
-// Scheme has the facts that decide whether an app's own check of a provider's signature works behind inboxd.
-type Scheme struct {
-	Kind Kind
+// ResignScheme has the facts that decide whether an app's own check of a provider's signature works behind
+// inboxd.
+type ResignScheme struct {
+	Kind SchemeKind
 	// Lifetime is how long a signature is usually accepted. It is 0 if the sheet sets no limit.
 	Lifetime time.Duration
 	HasTime  bool // the signature covers a time, which an app may check even without a Lifetime
 	SignsURL bool
 	Splits   bool // the signature covers a batch, of which each item is a message
 	HasPing  bool
-	// Renewable means that a SharedSecret's signature has a time, and that a new one changes only headers.
+	// Renewable means that a SchemeSharedSecret's signature has a time, and that a new one changes only headers.
 	Renewable bool
 	// SharesHeaders means that the signature's headers have the names of inboxd's own, which take their place.
 	SharesHeaders bool
-	// Parameter is the name of the query parameter that has a PlainSecret, or "".
+	// Parameter is the name of the query parameter that has a SchemePlainSecret, or "".
 	Parameter string
 	// Answer is nil if the provider reads only the status of an answer.
 	Answer AnswerRule
@@ -40,7 +42,7 @@ type Scheme struct {
 	CoversPath bool
 
 	// NeedsPathToken means that the signature doesn't stop every forgery, so the source's URL should be secret. The
-	// scheme of a Signer doesn't set it.
+	// scheme of a Resigner doesn't set it.
 	NeedsPathToken bool
 }
 
@@ -50,22 +52,22 @@ const usualLifetime = 5 * time.Minute
 // RenewsAt reports whether a signature is renewed if its message has this age. That begins at a tenth of the lifetime,
 // and after 30 s at the latest. The rest is for wrong clocks and stricter apps: Paddle's sheet allows 30 s, but its
 // libraries 5 s.
-func (s Scheme) RenewsAt(age time.Duration) bool {
+func (s ResignScheme) RenewsAt(age time.Duration) bool {
 	lifetime := min(cmp.Or(s.Lifetime, usualLifetime), usualLifetime)
 	return s.Renewable && age >= lifetime/10
 }
 
 // CheckFails reports whether an app that checks the provider's signature refuses all events, or those that it gets
 // after an outage of hours.
-func (s Scheme) CheckFails() bool {
+func (s ResignScheme) CheckFails() bool {
 	expiresSoon := s.Lifetime > 0 && s.Lifetime < 24*time.Hour
-	return s.Kind == Token || (s.Kind == PrivateKey && (s.Splits || expiresSoon))
+	return s.Kind == SchemeToken || (s.Kind == SchemePrivateKey && (s.Splits || expiresSoon))
 }
 
 // String says what a handler with as_provider gets, and whether the provider's own signature expires.
-func (s Scheme) String() string {
+func (s ResignScheme) String() string {
 	switch s.Kind {
-	case SharedSecret:
+	case SchemeSharedSecret:
 		text := "inboxd signs each attempt again. " + s.expiry()
 		if s.SignsURL {
 			text += " The signature covers the URL, so set the signed URL if the app expects another than the handler's."
@@ -74,32 +76,27 @@ func (s Scheme) String() string {
 			text += " Each item of a batch arrives as a batch of one."
 		}
 		return text
-	case PrivateKey:
+	case SchemePrivateKey:
 		text := "inboxd can't sign, because only the provider has the private key. "
 		if s.Splits {
 			return text + "The original signature doesn't match an item of a batch, so the app's check fails."
 		}
 		return text + "The app gets the original signature. " + s.expiry()
-	case Token:
+	case SchemeToken:
 		return "inboxd can't sign, because only the provider can issue its tokens. The original token expires and isn't " +
 			"passed on, so the app's check fails."
-	case PlainSecret:
+	case SchemePlainSecret:
 		return "The provider sends the secret itself. inboxd sends it to a handler that names the source."
 	}
 	return "The provider signs nothing, so the app gets no signature."
 }
 
-func (s Scheme) expiry() string {
+func (s ResignScheme) expiry() string {
 	switch {
 	case s.Lifetime > 0:
-		return fmt.Sprintf("The provider's own signature expires after about %s.", Short(s.Lifetime))
+		return fmt.Sprintf("The provider's own signature expires after about %s.", units.Duration(s.Lifetime))
 	case s.HasTime:
 		return "The provider's own signature expires if the app checks its time."
 	}
 	return "The provider's own signature doesn't expire."
-}
-
-// Short formats a lifetime without zero seconds: 5m instead of 5m0s.
-func Short(lifetime time.Duration) string {
-	return strings.Replace(lifetime.String(), "m0s", "m", 1)
 }
