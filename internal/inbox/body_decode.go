@@ -9,6 +9,8 @@ import (
 	"io"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/inboxd/inboxd/internal/lib/document"
 )
 
 // MaxUnpacked is the maximum decompressed size of a body, in bytes, where no source's body limit applies: for queue
@@ -26,37 +28,13 @@ var (
 // Content-Encoding and the charset are ignored because they are unreliable. Queue producers often set neither, proxies
 // decompress a body but keep the header, and signatures don't cover the header.
 func IsEncoded(body []byte) bool {
-	return isGzip(body) || isZlib(body) || utf16Order(body) != nil
-}
-
-// isGzip checks for gzip's magic number and its only compression method (RFC 1952, section 2.3.1).
-func isGzip(body []byte) bool {
-	return len(body) > 2 && body[0] == 0x1f && body[1] == 0x8b && body[2] == 8
-}
-
-// isZlib checks for the common zlib headers (RFC 1950). HTTP calls this format "deflate".
-func isZlib(body []byte) bool {
-	return len(body) > 2 && body[0] == 0x78 && (body[1] == 0x01 || body[1] == 0x5e || body[1] == 0x9c || body[1] == 0xda)
-}
-
-// utf16Order returns the byte order of a text that starts with a UTF-16 byte order mark or with an ASCII character
-// encoded as UTF-16. It returns nil for any other text.
-func utf16Order(text []byte) binary.ByteOrder {
-	switch {
-	case len(text) < 2:
-		return nil
-	case text[0] == 0xff && text[1] == 0xfe, text[0] != 0 && text[1] == 0:
-		return binary.LittleEndian
-	case text[0] == 0xfe && text[1] == 0xff, text[0] == 0 && text[1] != 0:
-		return binary.BigEndian
-	}
-	return nil
+	return document.IsCompressed(body) || document.UTF16Order(body) != nil
 }
 
 // DecodeBody decompresses a gzip or zlib body to at most limit bytes, and converts UTF-16 JSON to UTF-8. Any other
 // body is returned unchanged. On error, it returns the original body along with the error.
 func DecodeBody(body []byte, limit int64) ([]byte, error) {
-	if !isGzip(body) && !isZlib(body) {
+	if !document.IsCompressed(body) {
 		return fromUTF16(body), nil
 	}
 	unpacked, err := unpack(body, limit)
@@ -65,7 +43,7 @@ func DecodeBody(body []byte, limit int64) ([]byte, error) {
 		return fromUTF16(unpacked), nil
 	case errors.Is(err, ErrUnpackedTooLarge):
 		return body, err
-	case isGzip(body):
+	case document.IsGzip(body):
 		return body, ErrDamagedGzip
 	}
 	return body, nil // not zlib after all: plain text can also start with "x^"
@@ -73,7 +51,7 @@ func DecodeBody(body []byte, limit int64) ([]byte, error) {
 
 func unpack(body []byte, limit int64) (_ []byte, err error) {
 	var from io.Reader
-	if isGzip(body) {
+	if document.IsGzip(body) {
 		from, err = gzip.NewReader(bytes.NewReader(body))
 	} else {
 		from, err = zlib.NewReader(bytes.NewReader(body))
@@ -91,7 +69,7 @@ func unpack(body []byte, limit int64) (_ []byte, err error) {
 // fromUTF16 converts a UTF-16 JSON object or array to UTF-8 without a byte order mark. It returns any other body
 // unchanged.
 func fromUTF16(body []byte) []byte {
-	order := utf16Order(body)
+	order := document.UTF16Order(body)
 	if order == nil || len(body)%2 != 0 {
 		return body
 	}

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/inboxd/inboxd/internal/lib/document"
 )
 
 // QueryParameter is one parameter of a request's query.
@@ -36,7 +38,7 @@ func ParseQuery(query string) []QueryParameter {
 
 func parseParameter(text string) QueryParameter {
 	name, value, _ := strings.Cut(text, "=")
-	return QueryParameter{escapeUnprintable(text), formDecode(name), formDecode(value)}
+	return QueryParameter{escapeUnprintable(text), document.FormDecode(name), document.FormDecode(value)}
 }
 
 // escapeUnprintable makes a part of a query safe for a header, a URL and JSON. Go's server accepts bytes beyond ASCII
@@ -51,23 +53,6 @@ func escapeUnprintable(text string) string {
 		}
 	}
 	return b.String()
-}
-
-// formDecode decodes plus signs and valid percent escapes.
-func formDecode(text string) string {
-	raw := []byte(text)
-	decoded := raw[:0]
-	for i := 0; i < len(raw); i++ {
-		c := raw[i]
-		if escaped, ok := hexDigits(raw[i:], "%", 2); ok {
-			c = byte(escaped)
-			i += 2
-		} else if c == '+' {
-			c = ' '
-		}
-		decoded = append(decoded, c)
-	}
-	return string(decoded)
 }
 
 // credentialParameter matches the names of credentials and signatures, in lower case and without punctuation. It is

@@ -96,12 +96,14 @@ func encodedFields(form string) (fields []field, _ error) {
 			return nil, errFields
 		}
 		name, text, _ := strings.Cut(pair, "=")
-		fields = append(fields, field{name: unescape(name), text: unescape(text)})
+		fields = append(fields, field{name: FormDecode(name), text: FormDecode(text)})
 	}
 	return fields, nil
 }
 
-func unescape(text string) string {
+// FormDecode decodes plus signs and valid percent escapes. Unlike url.QueryUnescape, it keeps a stray "%". Stored
+// hashes of queries depend on its result.
+func FormDecode(text string) string {
 	if !strings.ContainsAny(text, "%+") {
 		return text
 	}

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"compress/zlib"
+	"encoding/binary"
 	"errors"
 	"io"
 	"regexp"
@@ -119,12 +120,12 @@ func (s *finding) skip(reason error) {
 
 // document searches bytes that may be compressed or UTF-16.
 func (s *finding) document(doc []byte, l layer) bool {
-	if len(doc) > 2 && isCompressed(doc) {
+	if IsCompressed(doc) {
 		found, err := s.decompress(doc, l)
 		if found || err == nil {
 			return found
 		}
-		if doc[0] == 0x1f { // unlike gzip, zlib has a header with which a text can start
+		if IsGzip(doc) { // unlike gzip, zlib has a header with which a text can start
 			s.skip(errDamaged)
 		}
 	}
@@ -142,19 +143,12 @@ func (s *finding) document(doc []byte, l layer) bool {
 	return !s.stopped && s.window(doc, l)
 }
 
-func isCompressed(doc []byte) bool {
-	return bytes.HasPrefix(doc, []byte("\x1f\x8b\x08")) ||
-		(len(doc) > 1 && doc[0] == 0x78 && bytes.IndexByte([]byte("\x01\x5e\x9c\xda"), doc[1]) >= 0)
-}
-
 // utf16Of returns the encoding of a document that starts with a byte order mark or an ASCII character in UTF-16.
 func utf16Of(doc []byte) encoding.Encoding {
-	switch {
-	case len(doc) < 2:
-		return nil
-	case doc[0] == 0xff && doc[1] == 0xfe, doc[0] != 0 && doc[1] == 0:
+	switch UTF16Order(doc) {
+	case binary.LittleEndian:
 		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)
-	case doc[0] == 0xfe && doc[1] == 0xff, doc[0] == 0 && doc[1] != 0:
+	case binary.BigEndian:
 		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)
 	}
 	return nil
@@ -172,7 +166,7 @@ func (s *finding) decompress(doc []byte, l layer) (found bool, err error) {
 		return false, nil
 	}
 	var from io.Reader
-	if doc[0] == 0x1f {
+	if IsGzip(doc) {
 		from, err = gzip.NewReader(bytes.NewReader(doc))
 	} else {
 		from, err = zlib.NewReader(bytes.NewReader(doc))
@@ -183,7 +177,7 @@ func (s *finding) decompress(doc []byte, l layer) (found bool, err error) {
 	buffered := bufio.NewReader(from)
 	start, _ := buffered.Peek(3) // the next read repeats an error
 	from = buffered
-	if isCompressed(start) {
+	if IsCompressed(start) {
 		inner, err := io.ReadAll(io.LimitReader(from, windowSize))
 		return s.document(inner, l), err
 	}
