@@ -361,7 +361,7 @@ func (a *applier) noteFault(path string, object inbox.Object, missing []string, 
 	if len(missing) > 0 {
 		a.result.MissingSecrets = append(a.result.MissingSecrets, MissingSecrets{
 			Kind: ObjectKind(object.Kind), Name: object.Name, Fields: missing,
-			Command: inbox.EnterSecretsCommand(object.Kind, object.Name, inbox.MissingSecretsFault(missing)),
+			Command: inbox.EnterSecretsCommand(object.Kind, object.Name, missing),
 		})
 	} else if fault != "" {
 		a.note(path, "The %s can't use its secrets: %s", object, fault)

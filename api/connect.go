@@ -80,6 +80,7 @@ func (s *server) showConnection(ctx context.Context, c *connection, source *inbo
 			ChosenSetting{Setting: choice.Setting, Value: choice.Shown(), Reason: choice.Reason})
 	}
 	made.Warnings = c.plan.Warnings(ctx, source.Name, h.Name, or(made.Source.URL, ""))
+	made.DecisionWarning = some(c.plan.DecisionWarning())
 	made.Warnings = append(made.Warnings, typeRouteWarnings(ctx, h)...)
 	if c.source == nil {
 		made.Warnings = append(made.Warnings, connect.EveryTypeWarning(ctx, h.Name))

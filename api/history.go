@@ -131,7 +131,7 @@ func (s *server) GetTimeline(ctx context.Context, request GetTimelineRequestObje
 			Actor: some(e.Actor.Name), Reason: some(e.Actor.Reason), Note: some(e.Actor.Note),
 			Job:      someNumber(e.Job),
 			SentBody: some(strings.ToValidUTF8(string(e.SentBody), "")), SentSize: some(e.SentSize),
-			SupersededBy: someMessage(e.SupersededBy), Extra: some(e.Extra),
+			SupersededBy: someMessage(e.SupersededBy), Extra: some(e.Extra), Brief: some(e.Brief),
 		}
 		if e.Kind == inbox.EventUndecided {
 			timeline.Events[i].Delivery = nil // this event explains why no delivery was created

@@ -284,7 +284,7 @@ func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
 	ageAtNextAttempt := b.now.Sub(r.ReceivedAt) + time.Since(b.claimedAt) + r.Delay
 	if ageAtNextAttempt > h.MaxAge {
 		r.Verdict = inbox.VerdictPermanent
-		r.Error = inbox.ErrorText("too old for another attempt; " + r.Error)
+		r.Error = inbox.ErrorText(inbox.TooOld + r.Error)
 	}
 }
 

@@ -59,9 +59,10 @@ type breaker struct {
 	failures int    // number of failures in recent
 
 	open     bool
-	reason   string    // error of the latest failed attempt
-	trialAt  time.Time // earliest time of the next trial
-	tryUntil time.Time // this instance may start a trial until then; zero if it has no permission
+	reason   string             // error of the latest failed attempt
+	cause    inbox.FailureCause // of that attempt
+	trialAt  time.Time          // earliest time of the next trial
+	tryUntil time.Time          // this instance may start a trial until then; zero if it has no permission
 	trying   bool
 	trial    inbox.ClaimRef // the trial of a pull handler, once a worker has it
 
@@ -224,15 +225,16 @@ func (b *breaker) finished(generation int, r *inbox.Result) (changed bool) {
 func (b *breaker) fail(r *inbox.Result) {
 	b.reset(true)
 	b.reason = r.Error
+	b.cause = r.Cause
 	b.trialAt = time.Now().Add(b.settings.Pause)
 	b.untriedAt = time.Now().Add(retries.UntriedEvery)
 }
 
-// isOpen reports whether the breaker is open. If it is, reason is the error of the latest failed attempt.
-func (b *breaker) isOpen() (reason string, open bool) {
+// isOpen reports whether the breaker is open. If it is, why describes the latest failed attempt.
+func (b *breaker) isOpen() (why inbox.OpenBreaker, open bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.reason, b.open
+	return inbox.OpenBreaker{Reason: b.reason, Cause: b.cause}, b.open
 }
 
 // blamesHandler reports whether a result shows a problem with the handler rather than with one message. known is false
@@ -409,8 +411,9 @@ func (p *Processor) openBreakers() (open []inbox.OpenBreaker, anyBreaker bool) {
 		anyBreaker = true
 		gauge := p.cfg.Metrics.breakers.WithLabelValues(h.Name)
 		gauge.Set(0)
-		if reason, isOpen := state.breaker.isOpen(); isOpen {
-			open = append(open, inbox.OpenBreaker{HandlerID: h.ID, Reason: reason})
+		if why, isOpen := state.breaker.isOpen(); isOpen {
+			why.HandlerID = h.ID
+			open = append(open, why)
 			gauge.Set(1)
 		}
 	}

@@ -25,6 +25,8 @@ type WrongAnswer struct {
 	Expected string // "" if only a stated failure counts
 	// Got has only single words of the answer, because an answer may repeat the payload.
 	Got string
+	// Stated is true if the answer says by itself that the app has failed.
+	Stated bool
 }
 
 // answerRule says how a provider reads the body of an app's 200. It implements AnswerRule.
@@ -101,13 +103,16 @@ func (a *answerRule) Judge(r *ResignRequest, answer []byte) *WrongAnswer {
 	var wrong WrongAnswer
 	if !meets(&Request{Body: answer}, a.accepted) && meets(&Request{Header: r.Header, Body: r.Body}, a.acceptedFor) {
 		wrong.Expected = a.acceptedText
-		wrong.Got = a.describe(answer)
-		if saysFail(answer) && !saysFail([]byte(wrong.Got)) {
+		var quoted string
+		wrong.Got, quoted = a.describe(answer)
+		wrong.Stated = saysFail(answer) || failureWord.MatchString(quoted)
+		if saysFail(answer) && !saysFail([]byte(quoted)) {
 			wrong.Got += ", with a word for failure"
 		}
 	}
 	if len(a.failed) > 0 && meets(&Request{Body: answer}, a.failed) {
 		wrong.Got = a.failedText
+		wrong.Stated = true
 	}
 	if wrong.Got == "" {
 		return nil
@@ -127,19 +132,22 @@ func meets(r *Request, conditions []requirement) bool {
 // firstWord matches a word or a short code, with its brackets or quotes, but no id and no email address.
 var firstWord = regexp.MustCompile(`^(["'\[<!?]{0,2}(?:[A-Za-z_]{1,20}|-?\d{1,4})["'\]>]{0,2})(?:$|[\s:,;!<]|\.$)`)
 
+// failureWord matches the words with which an answer that is quoted states a failure.
+var failureWord = regexp.MustCompile(`(?i)fail|\b(err|false|fatal|exception|invalid|reject|retry|unsuccess)`)
+
 // saysFail reports whether a text has the usual word for a failure in English or in Chinese, which JSON may have
-// escaped. A description omits most of an answer, but doctor must know that the app reports failures with 200.
+// escaped. A description omits most of an answer, but the operator must know that the app reports failures with 200.
 func saysFail(text []byte) bool {
 	lower := string(bytes.ToLower(text))
 	return strings.Contains(lower, "fail") || strings.Contains(lower, "\u5931\u8d25") ||
 		strings.Contains(lower, `\u5931\u8d25`)
 }
 
-// describe says what an answer has instead of the accepted one.
-func (a *answerRule) describe(answer []byte) string {
+// describe says what an answer has instead of the accepted one. quoted has the words that it takes from the answer.
+func (a *answerRule) describe(answer []byte) (description, quoted string) {
 	answer = bytes.TrimSpace(answer)
 	if len(answer) == 0 {
-		return "an empty body"
+		return "an empty body", ""
 	}
 	for _, p := range placesOf(a.accepted) {
 		p = p.operand()
@@ -148,16 +156,16 @@ func (a *answerRule) describe(answer []byte) string {
 		}
 		text, _ := valueAt(answer, p.path).text()
 		if word := firstWord.FindStringSubmatch(text); word != nil && word[1] == text {
-			return "JSON whose " + p.name + " is " + text
+			return "JSON whose " + p.name + " is " + text, p.name + " " + text
 		}
 	}
 	switch word := firstWord.FindSubmatch(answer); {
 	case word != nil && len(word[1]) == len(answer):
-		return "the text " + string(answer)
+		return "the text " + string(answer), string(answer)
 	case word != nil:
-		return fmt.Sprintf("%d bytes that begin with %s", len(answer), word[1])
+		return fmt.Sprintf("%d bytes that begin with %s", len(answer), word[1]), string(word[1])
 	case valueAt(answer, nil).kind == valueObject:
-		return fmt.Sprintf("%d bytes of other JSON", len(answer))
+		return fmt.Sprintf("%d bytes of other JSON", len(answer)), ""
 	}
-	return fmt.Sprintf("%d bytes of other text", len(answer))
+	return fmt.Sprintf("%d bytes of other text", len(answer)), ""
 }

@@ -160,6 +160,37 @@ func TestAnswerRules(t *testing.T) {
 	}
 }
 
+func TestStatedFailures(t *testing.T) {
+	t.Parallel()
+	const onlyFailures = `{"answer":{"failed":[{"value":"{trim:body}","equals":"no"}]}}`
+	for _, c := range []struct {
+		provider, settings, answer string
+		stated                     bool
+	}{
+		{"alipay", "", "ok", false},
+		{"alipay", "", "", false},
+		{"alipay", "", "ann@example.com", false},
+		{"alipay", "", "fail", true},
+		{"alipay", "", `"FAILURE"`, true},
+		{"alipay", "", "verify_fail", true},
+		{"alipay", "", "error: no such order", true},
+		{"alipay", "", "\u9a8c\u7b7e\u5931\u8d25", true},
+		{"alipay", onlyFailures, "no", true},
+		{"kuaidi100", "", `{"result":false}`, true},
+	} {
+		scheme, err := embedded(t).ResignScheme(&inbox.Source{Provider: c.provider, Settings: []byte(c.settings)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		request := &resign.Request{
+			Header: http.Header{"Content-Type": {"application/x-www-form-urlencoded"}}, Body: []byte("param=%7B%7D"),
+		}
+		if wrong := scheme.Answer.Judge(request, []byte(c.answer)); wrong == nil || wrong.Stated != c.stated {
+			t.Errorf("%s: Judge(%q) = %+v, want stated: %t", c.provider, c.answer, wrong, c.stated)
+		}
+	}
+}
+
 func TestNoAnswerRule(t *testing.T) {
 	t.Parallel()
 	for provider, settings := range map[string]string{

@@ -135,7 +135,7 @@ func (s *sheet) description() *Provider {
 			OrderingKey: alternatives(identity.orderingKey), BizKey: alternatives(identity.bizKey.from),
 			BizKeyTypes: identity.bizKey.types, BodyLimit: int64(spec.bodyLimit), Tolerance: spec.timestamp.String(),
 			Answer:   strings.TrimSpace(fmt.Sprintf("%d %s", spec.answer.Status, spec.answer.Body)),
-			Warnings: spec.allWarnings(), ReplacedBy: spec.replacedBy, AsProvider: spec.resignScheme().String(),
+			Warnings: spec.allWarnings(false), ReplacedBy: spec.replacedBy, AsProvider: spec.resignScheme().String(),
 			TenantKey: spec.tenantKey, Objects: spec.describeObjects(), ParentKey: alternatives(identity.parentKey),
 			Decisions: spec.decisions, DecisionTypes: spec.decisionTypes,
 			Advice:     slices.Concat(spec.advice, spec.caveats),

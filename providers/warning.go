@@ -9,16 +9,6 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// These are passages of warnings. inboxd connect recognizes them, and prints a shorter text.
-const (
-	// BodyUnsigned begins the warning about a signature that is also valid for another body.
-	BodyUnsigned = "The signature doesn't protect the body."
-
-	// ReplayAdvice ends each warning about something that a signature doesn't cover.
-	ReplayAdvice = "If the source has no path token, add one, so that its URL is secret too. In handlers, rely " +
-		"on signed fields or on the vendor's API."
-)
-
 // Warnings explains how a source's messages can be forged or missed, and how to prevent it. It returns the sheet's
 // warnings, the unsigned places on which ids, types and keys depend with the source's settings, and what the source's
 // set-up lacks. It needs no secret. It returns nil if the settings are invalid.
@@ -28,7 +18,7 @@ func (c *Catalog) Warnings(src *inbox.Source) []string {
 		return nil
 	}
 	configured.dropUnusedIdentity()
-	return slices.Concat(configured.allWarnings(), c.setupWarnings(src))
+	return slices.Concat(configured.allWarnings(src.PathToken() != ""), c.setupWarnings(src))
 }
 
 // dropUnusedIdentity removes the templates that a source with these settings never reads.
@@ -69,25 +59,79 @@ var keyLabels = map[string]string{
 	"biz_key":      "the business key",
 }
 
-// allWarnings returns the sheet's warnings, followed by the warnings that its signature implies.
-func (s *spec) allWarnings() []string {
-	warnings := slices.Clone(s.warnings)
+// Warning is a warning about a sheet's variant.
+type Warning struct {
+	Text     string
+	Unsigned []string // the places that the signature doesn't cover, if the warning is about those
+	Body     bool     // the warning is about a signature that is also valid for another body
+}
+
+// VariantWarnings returns the Warnings of a Variant, each with its facts.
+func (c *Catalog) VariantWarnings(provider, variant string) []Warning {
+	s, ok := c.sheet(provider)
+	if !ok {
+		return nil
+	}
+	spec, ok := s.variants[variant]
+	if !ok {
+		return nil
+	}
+	return spec.describeWarnings(false)
+}
+
+func (s *spec) allWarnings(hasPathToken bool) (texts []string) {
+	for _, w := range s.describeWarnings(hasPathToken) {
+		texts = append(texts, w.Text)
+	}
+	return texts
+}
+
+// replayAdvice and seeUnsigned end the warnings about something that a signature doesn't cover. A source with a path
+// token has followed the advice, so it gets a short warning.
+const (
+	replayAdvice = "If the source has no path token, add one, so that its URL is secret too. In handlers, rely " +
+		"on signed fields or on the vendor's API."
+	seeUnsigned = "See docs/providers.md#unsigned-parts"
+)
+
+// describeWarnings returns the sheet's warnings, followed by the warnings that its signature implies.
+func (s *spec) describeWarnings(hasPathToken bool) (warnings []Warning) {
+	for _, text := range s.warnings {
+		warnings = append(warnings, Warning{Text: text})
+	}
 	if s.leavesBodyUnsigned() {
-		warnings = append(warnings, BodyUnsigned+" Anyone who has seen a request can resend it "+
-			"with another body, and so choose the id, the type and the keys. "+ReplayAdvice)
+		warnings = append(warnings, unsignedBodyWarning(hasPathToken))
 	}
 	if s.signature.unsigned != nil {
-		warnings = append(warnings, "The vendor sends some types without a signature, so anyone who knows the URL can "+
-			"forge them. These messages show no verifying secret. Check with the vendor's API before you act on such a "+
-			"message.")
+		text := "The vendor sends some types without a signature, so anyone who knows the URL can forge them. These " +
+			"messages show no verifying secret. Check with the vendor's API before you act on such a message."
+		warnings = append(warnings, Warning{Text: text})
 	}
 	for _, read := range s.secretReads(s.identity, s.items.identity) {
-		warnings = append(warnings, fmt.Sprintf("The sheet setting %q depends on {%s}, which contains a secret. "+
+		text := fmt.Sprintf("The sheet setting %q depends on {%s}, which contains a secret. "+
 			"Messages get at most its hash, so their ids and keys differ from those that earlier releases stored, and "+
-			"change when the secret changes. Choose another place.", read.setting, read.place))
+			"change when the secret changes. Choose another place.", read.setting, read.place)
+		warnings = append(warnings, Warning{Text: text})
 	}
-	var places []string
-	for _, use := range s.unsignedUses() {
+	if uses := s.unsignedUses(); len(uses) > 0 {
+		warnings = append(warnings, unsignedPlacesWarning(uses, hasPathToken))
+	}
+	return warnings
+}
+
+func unsignedBodyWarning(hasPathToken bool) Warning {
+	text := "The signature doesn't protect the body. Anyone who has seen a request can resend it with another body, " +
+		"and so choose the id, the type and the keys. " + replayAdvice
+	if hasPathToken {
+		text = "The signature doesn't cover the body, so keep the URL secret, and check events with the vendor's API. " +
+			seeUnsigned
+	}
+	return Warning{Text: text, Body: true}
+}
+
+func unsignedPlacesWarning(uses []unsignedUse, hasPathToken bool) Warning {
+	var names, described []string
+	for _, use := range uses {
 		name := use.place.String()
 		if use.place.kind == inBody {
 			name = "the body as a whole"
@@ -96,13 +140,17 @@ func (s *spec) allWarnings() []string {
 		for _, key := range use.keys {
 			labels = append(labels, keyLabels[key])
 		}
-		places = append(places, fmt.Sprintf("%s (used for %s)", name, strings.Join(labels, ", ")))
+		names = append(names, name)
+		described = append(described, fmt.Sprintf("%s (used for %s)", name, strings.Join(labels, ", ")))
 	}
-	if len(places) > 0 {
-		warnings = append(warnings, "The signature doesn't cover "+strings.Join(places, ", ")+
-			". Anyone who has seen a request can resend it with other values there. "+ReplayAdvice)
+
+	const start = "The signature doesn't cover "
+	text := start + strings.Join(described, ", ") +
+		". Anyone who has seen a request can resend it with other values there. " + replayAdvice
+	if hasPathToken {
+		text = start + strings.Join(names, ", ") + ", so keep the URL secret. " + seeUnsigned
 	}
-	return warnings
+	return Warning{Text: text, Unsigned: names}
 }
 
 // CheckWarnings returns the problems in a sheet file that don't prevent its use. These are undeclared unsigned places

@@ -247,7 +247,7 @@ test('a source that would accept some refused requests leads to verifying again,
   const about = { source: 'shop', problem: 'It is wrong.', effect: '', actions }
   const commands = ['inboxd sources secrets add shop --secret-file -', command]
   const items = [
-    { ...about, severity: 'error', kind: 'source_refusing', cause: 'signature_mismatch', commands },
+    { ...about, severity: 'error', kind: 'source_refusing', cause: 'signature_mismatch', needs: 'secret', commands },
     { ...about, severity: 'warning', kind: 'requests_acceptable', commands: [command] }
   ]
   const source = { ...(await inboxd.call('GET', '/sources/shop')), health: { state: 'failing', findings: items } }

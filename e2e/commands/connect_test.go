@@ -157,27 +157,26 @@ func TestDoctorProduction(t *testing.T) {
 	})
 }
 
-// TestConnectPrintsBriefWarnings: with --json, they stay whole.
 func TestConnectPrintsBriefWarnings(t *testing.T) {
 	t.Parallel()
 	i := rig.NewWorld(t).Start(t, func(c *gateway.Config) { c.Settings.PublicURL = "https://inbox.example" })
-	for provider, test := range map[string]struct{ secret, brief, whole string }{
+	for provider, test := range map[string]struct{ secret, brief, omits string }{
 		"paddle":    {"pdl_ntfset_" + strings.Repeat("k", 40), "X-Forwarded-For", "--credentials-file"},
-		"shopify":   {strings.Repeat("k", 32), "doesn't cover some headers", "has no path token"},
-		"chargebee": {"hook:" + strings.Repeat("k", 24), "can then forge", ""}, // it is brief already
+		"shopify":   {strings.Repeat("k", 32), "X-Shopify-Topic, so keep", "has no path token"},
+		"chargebee": {"hook:" + strings.Repeat("k", 24), "can then forge", ""},
 	} {
 		connect := []string{"connect", provider, "--secret-file", rig.TempFile(t, test.secret), "--to"}
 		stdout, stderr := i.Say(t, 0, append(connect, rig.NewDownstream(t, nil).URL)...)
 		out := stdout + stderr
 		words := len(strings.Fields(out))
-		isWhole := test.whole != "" && strings.Contains(out, test.whole)
-		if words > 140 || !strings.Contains(out, test.brief) || isWhole {
+		isLong := test.omits != "" && strings.Contains(out, test.omits)
+		if words > 140 || !strings.Contains(out, test.brief) || isLong {
 			t.Errorf("connect %s prints %d words, want at most 140, with %q:\n%s", provider, words, test.brief, out)
 		}
 
 		stdout, _ = i.Say(t, 0, append(connect, rig.NewDownstream(t, nil).URL, "--json", "--name", provider+"2")...)
-		if !strings.Contains(stdout, test.whole) {
-			t.Errorf("connect %s --json lacks %q: %s", provider, test.whole, stdout)
+		if !strings.Contains(stdout, test.brief) {
+			t.Errorf("connect %s --json lacks %q: %s", provider, test.brief, stdout)
 		}
 	}
 }

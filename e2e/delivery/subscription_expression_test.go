@@ -286,5 +286,5 @@ func TestSearchByExpression(t *testing.T) {
 		!strings.Contains(out.String(), "m1") || strings.Contains(out.String(), "m0") {
 		t.Errorf("messages list ended with %d:\n%s%s", status, out.String(), told.String())
 	}
-	i.Command(t, rig.ExitUsage, "messages", "list", "--where", "body.data.amount >")
+	i.Command(t, rig.ExitUsage, "messages", "list", "--expression", "body.data.amount >")
 }

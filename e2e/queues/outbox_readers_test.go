@@ -4,6 +4,7 @@ package queues_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/inboxd/inboxd/e2e/internal/rig"
@@ -86,7 +87,9 @@ func TestCopyLeavesTheOutboxToProduction(t *testing.T) {
 	w, copied, production, shop := newCopy(t)
 	drill := copied.Start(t)
 	publish(t, shop, 10)
-	drill.FindingWith(t, "outbox_away", outboxreader.Held)
+	if f := drill.FindingWith(t, "outbox_away", outboxreader.Held); !strings.Contains(f.Effect, "leave the source off") {
+		t.Errorf("the finding advises: %s", f.Effect)
+	}
 
 	stopInstance(t, production)
 	stopInstance(t, drill)

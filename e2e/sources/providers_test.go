@@ -36,7 +36,7 @@ func TestProviderOfOnesOwn(t *testing.T) {
 	w := rig.NewWorld(t)
 	i := w.Start(t, func(cfg *gateway.Config) { cfg.Settings.ProvidersDir = folder })
 	// Scripts may have --mock by its older name.
-	i.Command(t, 0, "sources", "create", "parcels", "--provider", "acme", "--trial", "--providers-dir", folder)
+	i.Command(t, 0, "sources", "create", "parcels", "--provider", "acme", "--mock", "--providers-dir", folder)
 	sent := rig.Local(t, 0, "send", "parcels", "--database-url", w.URL, "--secret-keys", rig.SecretKeys,
 		"--providers-dir", folder,
 		"--to", i.Public)

@@ -45,12 +45,8 @@ func (f *PrintFlags) Show(c *IO, document any, table func(w io.Writer)) error {
 	}
 	var tables strings.Builder
 	table(&tables)
-	text := tables.String()
-	if IsTerminal(c.Out) {
-		text = TablesInWords(text)
-	}
 	w := tabwriter.NewWriter(PlainText{c.Out}, 0, 0, 2, ' ', 0)
-	if _, err := io.WriteString(w, text); err != nil {
+	if _, err := io.WriteString(w, tables.String()); err != nil {
 		return err
 	}
 	return w.Flush()

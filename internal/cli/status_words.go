@@ -2,9 +2,8 @@ package cli
 
 import (
 	"cmp"
+	"io"
 	"reflect"
-	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -18,34 +17,20 @@ import (
 // statusWords has the words that differ from the value in more than their case.
 var statusWords = map[inbox.Status]string{inbox.ManualRequired: "parked", inbox.Failed: "failed, will retry"}
 
-var statusValue = regexp.MustCompile(`\b(` + strings.Join(Strings(inbox.Statuses()), "|") + `)\b`)
-
-// InWords replaces the statuses in a text with their words.
-func InWords(text string) string {
-	return statusValue.ReplaceAllStringFunc(text, func(value string) string {
-		return cmp.Or(statusWords[inbox.Status(value)], strings.ToLower(value))
-	})
+// StatusWord returns the console's word for a status.
+func StatusWord(status string) string {
+	return cmp.Or(statusWords[inbox.Status(status)], strings.ToLower(status))
 }
 
-// TablesInWords applies InWords to the column STATUS of tab-separated tables. Other columns can contain a stranger's
-// text, which must stay as it is. The first line with a tab after an empty line is a table's header.
-func TablesInWords(tables string) string {
-	lines := strings.Split(tables, "\n")
-	inTable, column := false, -1
-	for i, line := range lines {
-		switch cells := strings.Split(line, "\t"); {
-		case line == "":
-			inTable = false
-		case len(cells) == 1:
-		case !inTable:
-			inTable = true
-			column = slices.Index(cells, "STATUS")
-		case column >= 0 && column < len(cells):
-			cells[column] = InWords(cells[column])
-			lines[i] = strings.Join(cells, "\t")
-		}
+// StatusNamer returns how a status is shown.
+type StatusNamer func(status string) string
+
+// StatusesFor returns how statuses are shown in the output w.
+func StatusesFor(w io.Writer) StatusNamer {
+	if IsTerminal(w) {
+		return StatusWord
 	}
-	return strings.Join(lines, "\n")
+	return func(status string) string { return status }
 }
 
 // StatusFlag reads a status, or several separated by commas. It accepts the words too.

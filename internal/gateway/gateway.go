@@ -51,6 +51,10 @@ type Config struct {
 	// database has shown that it has no encrypted secrets.
 	CreateKeyFile bool
 
+	// KeyIsElsewhere is true if the installation has a key that the instance wasn't given. The instance then doesn't
+	// advise a new one, which couldn't decrypt the stored secrets.
+	KeyIsElsewhere bool
+
 	// Mistakes says what is probably wrong with the settings. inboxd doctor --production reports it.
 	Mistakes []string
 }

@@ -15,7 +15,7 @@ import (
 
 // logSecretWarnings logs a missing encryption key, and secrets that are unencrypted or unusable.
 func (g *Gateway) logSecretWarnings(ctx context.Context) {
-	if !g.cfg.Settings.hasKeys() {
+	if !g.cfg.Settings.hasKeys() && !g.cfg.KeyIsElsewhere {
 		g.cfg.Log.Warn().Msg("no encryption key is configured, so secrets can't be stored; " +
 			"`inboxd secrets key` generates one for INBOXD_SECRET_KEYS")
 	}

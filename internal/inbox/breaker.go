@@ -13,7 +13,8 @@ type Breaker struct {
 // OpenBreaker describes a handler's circuit breaker while it is open.
 type OpenBreaker struct {
 	HandlerID int64
-	OpenedAt  time.Time // set by the database; the reporting instance leaves it zero
-	Reason    string    // the error of the latest attempt, in the form of Result.Error
-	Told      bool      // the reporting instance has already reported this opening
+	OpenedAt  time.Time    // set by the database; the reporting instance leaves it zero
+	Reason    string       // the error of the latest attempt, in the form of Result.Error
+	Cause     FailureCause // of that attempt
+	Told      bool         // the reporting instance has already reported this opening
 }

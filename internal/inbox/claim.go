@@ -163,6 +163,7 @@ type Result struct {
 	Duration       time.Duration // how long the attempt took
 	Ended          time.Time     // when it ended, estimated for the database's clock; zero if that is unknown
 	Error          string        // at most 1 KB of UTF-8, without secrets and payload
+	Cause          FailureCause  // the facts that Error states
 	Uncounted      bool          // for VerdictRetry: don't use up a retry; the handler is at fault, not the message
 	Excused        bool          // for VerdictRetry: added slots may be the cause, so the delivery stays untried
 	InOrder        InOrder       // for VerdictDone: stored to detect late arrivals; zero if those are ignored

@@ -24,6 +24,7 @@ type Finding struct {
 	Effect   string // one sentence that states the consequence
 	Count    Count  // of what the finding is about; zero if it counts nothing
 	Cause    string // a short cause, such as "answered 503", or ""
+	Needs    Need   // what a step needs from a person, if the console has a form or a caveat for it
 	// Commands fix the problem when run in order. The list is empty if commands alone can't fix it. An uppercase word is
 	// a placeholder that the operator must fill in.
 	Commands []string
@@ -33,6 +34,16 @@ type Finding struct {
 	// check.
 	OtherCommands []OtherCommand
 }
+
+// Need names the input that a finding's steps need, so that no action can do them.
+type Need string
+
+// The needs.
+const (
+	NeedsSecret  Need = "secret"  // the source needs another secret
+	NeedsHandler Need = "handler" // the source needs a new handler
+	NeedsLookup  Need = "lookup"  // a repair leaves out a message, which a person must look up
+)
 
 // OtherCommand is a command with the occasion for it.
 type OtherCommand struct {
@@ -95,9 +106,13 @@ type LatestFailure struct {
 	HandlerID int64
 	Status    Status // FAILED or MANUAL_REQUIRED
 	Error     string
+	Cause     FailureCause
 	Next      time.Time // the time of the next attempt; far in the future if there is none
 	SourceID  int64
 	// RefusedAfter is the message's age when the handler first gave this answer, if the answer is one that apps give to
 	// a wrong signature. Otherwise it is 0.
 	RefusedAfter time.Duration
+	// Answers has the distinct causes of the attempts that got a 200, in the sample of deliveries that this one was
+	// chosen from.
+	Answers []FailureCause
 }

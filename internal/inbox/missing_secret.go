@@ -13,8 +13,11 @@ import (
 // It has the form of a reference that no release resolves, so earlier releases don't use it as a key either.
 const MissingSecret Secret = "env:INBOXD_SECRET_NOT_ENTERED"
 
-// MissingSecrets returns the API's fields whose secrets have not been entered. References must not be resolved yet.
+// MissingSecrets returns the API's fields whose secrets have not been entered.
 func (s *Source) MissingSecrets() (fields []string) {
+	if s.NotEntered != nil {
+		return slices.Clone(s.NotEntered)
+	}
 	if slices.Contains(s.Secrets, MissingSecret) {
 		fields = append(fields, "secrets")
 	}
@@ -33,8 +36,11 @@ func (s *Source) MissingSecrets() (fields []string) {
 	return fields
 }
 
-// MissingSecrets returns the API's fields whose secrets have not been entered. References must not be resolved yet.
+// MissingSecrets returns the API's fields whose secrets have not been entered.
 func (h *Handler) MissingSecrets() (fields []string) {
+	if h.NotEntered != nil {
+		return slices.Clone(h.NotEntered)
+	}
 	if h.SecretURL == MissingSecret && IsMaskedURL(h.URL) {
 		fields = append(fields, "url")
 	}
@@ -77,15 +83,16 @@ func (c *Credentials) SecretsByField() map[string]Secret {
 	return secrets
 }
 
-const missingFault = "a secret has not been entered yet: "
-
 // MissingSecretsFault returns the SecretFault for the result of MissingSecrets, or "" if nothing is missing.
 func MissingSecretsFault(fields []string) string {
 	if len(fields) == 0 {
 		return ""
 	}
-	return missingFault + strings.Join(fields, ", ")
+	return "a secret has not been entered yet: " + strings.Join(fields, ", ")
 }
+
+// SecretURLField replaces the field url for a handler whose whole URL is a secret, which doesn't belong in a command.
+const SecretURLField = "secret_url"
 
 // enteringFlags are the flags that set each field of MissingSecrets.
 var enteringFlags = map[string]string{
@@ -94,19 +101,24 @@ var enteringFlags = map[string]string{
 	"access.password":   "--username USER --password-file FILE",
 	"queue":             "--queue URL",
 	"url":               "--to URL",
+	SecretURLField:      "--to-file FILE",
 	"credentials":       "--credentials-file FILE",
 }
 
-// EnterSecretsCommand returns the command that fixes a MissingSecretsFault, or "" for any other fault. kind is
+// EnterSecretsCommand returns the command that sets the fields of MissingSecrets, or "" if there are none. kind is
 // "source" or "handler".
-func EnterSecretsCommand(kind, name, fault string) string {
-	fields, ok := strings.CutPrefix(fault, missingFault)
-	if !ok {
+func EnterSecretsCommand(kind, name string, fields []string) string {
+	if len(fields) == 0 {
 		return ""
 	}
 	words := []string{"inboxd", kind + "s", "change", name}
-	for field := range strings.SplitSeq(fields, ", ") {
+	for _, field := range fields {
 		words = append(words, enteringFlags[field])
 	}
 	return strings.Join(words, " ")
+}
+
+// AddSecretCommand returns the command that gives a source a further secret.
+func AddSecretCommand(source string) string {
+	return "inboxd sources secrets add " + source + " --secret-file -"
 }

@@ -68,12 +68,31 @@ type OutboxState struct {
 	Pending      Count     // tasks that are due and not yet relayed, including expired claims
 	OldestDue    time.Time // when the oldest due task became due; zero if none is due
 	Parked       Count
-	OldestParked time.Time // when the oldest parked task was written
-	Problem      string    // why the relay can't proceed; "" if it is working
-	CountError   string    // why the latest count failed; "" if it didn't
+	OldestParked time.Time    // when the oldest parked task was written
+	Problem      string       // why the relay can't proceed; "" if it is working
+	SecondReader SecondReader // set if that is the problem
+	CountError   string       // why the latest count failed; "" if it didn't
 
 	ExposedTo, Revoke string // see Exposure.Roles and Exposure.Revoke; "" if no other role has privileges
 }
+
+// SecondReader says how a source shares its outbox with another reader. The values are stored.
+type SecondReader string
+
+// The other readers of an outbox.
+const (
+	ReaderCameFirst SecondReader = "held"    // another installation was reading first, so the source doesn't read
+	ReaderShares    SecondReader = "shared"  // another installation gets some of the events
+	ReaderIsOlder   SecondReader = "standby" // an older source of this installation reads the outbox
+)
+
+// SecondReaderError is the problem of an outbox that has another reader.
+type SecondReaderError struct {
+	Reader SecondReader
+	Text   string
+}
+
+func (e *SecondReaderError) Error() string { return e.Text }
 
 // OutboxTask is a parked task of an outbox.
 type OutboxTask struct {

@@ -77,6 +77,8 @@ type Source struct {
 	// a reference is missing. None of them is used for verification in that case. It is "" if they are usable, and it
 	// never contains a secret.
 	SecretFault string
+	// NotEntered keeps the result of MissingSecrets in a resolved copy, which lacks the secrets.
+	NotEntered []string `json:"-"`
 
 	// SecretInfo has the metadata of each secret. When a source is updated, it need not line up with Secrets: entries are
 	// matched by the secret's text, and a new secret gets a new id.
@@ -159,6 +161,7 @@ type Handler struct {
 	// signed with all of them.
 	Secrets     []Secret
 	SecretFault string       // see Source.SecretFault; nothing is sent while it is set
+	NotEntered  []string     `json:"-"` // see Source.NotEntered
 	SecretInfo  []SecretInfo // see Source.SecretInfo
 
 	Credentials *Credentials // nil for none

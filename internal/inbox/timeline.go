@@ -46,6 +46,7 @@ type Event struct {
 	Delivery       DeliveryID
 	Handler        string // the handler's name
 	Detail         string // a human-readable description
+	Brief          string // for EventVerified: the event in a few words, with its verb
 	ClaimSeq       int64
 	ReplayNo       int
 	ResponseStatus int
@@ -102,11 +103,12 @@ func NewTimeline(
 	for _, act := range acts {
 		t.addAct(act)
 	}
-	verified := howVerified(m.Headers.SecretID(), now.SourceByID(m.SourceID))
+	verified, brief := howVerified(m.Headers.SecretID(), now.SourceByID(m.SourceID))
 	if host, check := m.Headers.Fetched(); host != "" {
 		verified = "fetched from " + host + " with the source's API key, by the gap check " + check
+		brief = ""
 	}
-	t.add(Event{At: at, Kind: EventVerified, Detail: verified})
+	t.add(Event{At: at, Kind: EventVerified, Detail: verified, Brief: cmp.Or(brief, "verified "+verified)})
 	stored := fmt.Sprintf("as message %d", m.ID)
 	if waited, spooled := m.Headers.Spooled(); spooled {
 		stored += "; it was spooled, and committed " + waited.String() + " after its arrival"
@@ -167,8 +169,8 @@ func NewTimeline(
 }
 
 // howVerified describes how a message was verified, given the id of the verifying secret and the source's current
-// state.
-func howVerified(secret string, source *Source) string {
+// state. brief is "" if the description has no shorter form.
+func howVerified(secret string, source *Source) (how, brief string) {
 	by := ""
 	if secret != "" {
 		by = "by the secret with the id " + secret
@@ -178,15 +180,17 @@ func howVerified(secret string, source *Source) string {
 	}
 	switch {
 	case source == nil && secret == "":
-		return "the method is unknown because the source was deleted"
+		return "the method is unknown because the source was deleted", ""
 	case source == nil:
-		return by
+		return by, ""
 	case secret != "":
-		return by + ", as the provider " + source.Provider + " requires (the source's current provider)"
+		return by + ", as the provider " + source.Provider + " requires (the source's current provider)", "verified " + by
 	case source.Provider == "none":
-		return "no verification: the source's current provider is none"
+		const why = "the source's current provider is none"
+		return "no verification: " + why, "not verified because " + why
 	}
-	return "as the provider " + source.Provider + " requires (the source's current provider); the secret was not recorded"
+	required := "as the provider " + source.Provider + " requires (the source's current provider)"
+	return required + "; the secret was not recorded", ""
 }
 
 // acceptedFrom returns the original refusal reason if this entry records a request's acceptance from the quarantine.

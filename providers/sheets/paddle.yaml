@@ -68,12 +68,7 @@ default: by-customer
 unnamed: notifications
 
 advice:
-  - >-
-    If your app checks Paddle's address in X-Forwarded-For, let the source check it instead, as
-    docs/existing-endpoint.md shows. Then send the app an address from its list, as a header in the handler's
-    credentials. $run
-    echo '{"headers": [{"name": "X-Forwarded-For", "value": "ADDRESS"}]}' |
-    inboxd handlers change $handler --credentials-file -
+  - If your app checks X-Forwarded-For, see docs/existing-endpoint.md#the-senders-address
 
 secrets:
   secret:

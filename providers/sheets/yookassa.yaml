@@ -37,12 +37,7 @@ variants:
 default: url-token
 
 advice:
-  - >-
-    If your app checks YooKassa's address in X-Forwarded-For, let the source check it instead, as
-    docs/existing-endpoint.md shows. Then send the app an address from its list, as a header in the handler's
-    credentials. $run
-    echo '{"headers": [{"name": "X-Forwarded-For", "value": "ADDRESS"}]}' |
-    inboxd handlers change $handler --credentials-file -
+  - If your app checks X-Forwarded-For, see docs/existing-endpoint.md#the-senders-address
 
 # An event is an object's change to a state that it reaches only once.
 message_id: ["{json:event}:{json:object.id}", "sha256:{sha256:body}"]

@@ -64,8 +64,8 @@ function jobText({ action, filter }: Schemas['NewJob'], f: Finding): ActionText 
   if (filter.out_of_order !== true) return undefined
 
   const caveats = ['An app that skips known event IDs ignores the repair, so delete its records of these events first.']
-  const hasFurtherSteps = f.commands.some(command => command.startsWith('inboxd messages get '))
-  if (hasFurtherSteps) caveats.push('One key has too many messages for this repair. “Details” says what to do for it.')
+  if (f.needs === 'lookup')
+    caveats.push('One key has too many messages for this repair. “Details” says what to do for it.')
   return { caveats }
 }
 

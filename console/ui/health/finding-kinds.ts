@@ -71,7 +71,6 @@ const kinds: Record<string, [title: string, noun?: string]> = {
   instance_failing: ['An instance is failing'],
   instance_secrets: ['An instance can’t use secrets'],
   instance_silent: ['An instance stopped reporting'],
-  instance_old: ['An instance runs an older release'],
   task_failing: ['A background task is failing'],
   role_missing: ['No instance has a needed role'],
   no_leader: ['No instance delivers'],

@@ -32,8 +32,7 @@ export function mainAction(f: Finding, siblings: Finding[]): Action | undefined 
   return steps.find(a => a.operation !== 'PingHandler') ?? steps[0]
 }
 
-export const needsHandler = (f: Finding): boolean =>
-  f.source !== undefined && f.commands[0]?.startsWith('inboxd handlers create ') === true
+export const needsHandler = (f: Finding): boolean => f.needs === 'handler'
 
 // somePass reports whether a source would now accept requests that it has refused.
 export const somePass = (siblings: Finding[]): boolean => siblings.some(f => f.kind === 'requests_acceptable')
@@ -41,10 +40,7 @@ export const somePass = (siblings: Finding[]): boolean => siblings.some(f => f.k
 // needsSecret reports whether a source refuses requests until it gets another secret. The reason alone doesn't show
 // that, because some sources verify with keys that they fetch from their provider. If some refused requests would
 // pass now, the secret is probably right, and the latest request was a stranger's.
-export const needsSecret = (f: Finding, siblings: Finding[]): boolean =>
-  secretReasons.includes(f.cause ?? '') &&
-  !somePass(siblings) &&
-  f.commands.some(c => c.startsWith('inboxd sources secrets add '))
+export const needsSecret = (f: Finding, siblings: Finding[]): boolean => f.needs === 'secret' && !somePass(siblings)
 
 // mayStillBeWrong reports whether a source was changed after a refusal that another secret could fix, and nothing shows
 // yet that the change has helped.

@@ -16,7 +16,7 @@ const globOf = (type: string): string => (type === '' ? '*' : type.replace(/[,*?
 export function withFacts(a: Action, types: string[]): Action {
   const { message_type: _, ...filter } = (a.body as Schemas['NewJob']).filter
   const named = types.length === 0 ? {} : { message_type: types.map(globOf).join() }
-  const command = a.command.replace(/ --type[ =].*/, '')
+  const command = `inboxd replay --handler ${filter.handler} --out-of-order`
   return { ...a, command, body: { ...a.body, filter: { ...filter, ...named } } }
 }
 

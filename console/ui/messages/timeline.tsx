@@ -87,9 +87,8 @@ export function Timeline({ events, start, me }: { events: Event[]; start: string
           {
             ...first,
             detail: [first, ...same]
-              .map(e => (e === first ? '' : e.kind + ' ') + (e.detail ?? '').replace(/, as the provider.*/, ''))
+              .map(e => (e === first ? (e.detail ?? '') : (e.brief ?? `${e.kind} ${e.detail ?? ''}`)))
               .join(', ')
-              .replace('verified no verification:', 'not verified because')
           },
           ...later.filter(e => !same.includes(e))
         ]

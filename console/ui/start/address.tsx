@@ -19,7 +19,7 @@ interface Props {
 export function decisionWarning({ source, provider, connected }: Omit<Props, 'vendor'>): string | undefined {
   const about = variantOf(provider, source)?.decisions
   if (!about) return undefined
-  return connected?.warnings?.find(text => text.startsWith(about)) ?? about
+  return connected?.decision_warning ?? about
 }
 
 export function SourceResult(p: Props): JSX.Element {

@@ -309,7 +309,7 @@ func (cmd *profilesList) Run(c *cli.IO) error {
 }
 
 type profilesUse struct {
-	Profile string `arg:"" help:"Name of the profile."`
+	Profile string `arg:"" obvious:"" help:"Name of the profile."`
 }
 
 func (cmd *profilesUse) Run(c *cli.IO) error {

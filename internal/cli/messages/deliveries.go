@@ -52,7 +52,7 @@ func listDeliveries(
 		defer hintParked(ctx, c, api, params, "parked")
 	}
 	defer writeSearched(c.Err, searched)
-	return f.Show(c, found, func(w io.Writer) { deliveryTable(w, found.Items) })
+	return f.Show(c, found, func(w io.Writer) { deliveryTable(w, cli.StatusesFor(c.Out), found.Items) })
 }
 
 type deliveriesList struct {
@@ -72,10 +72,10 @@ func (cmd *deliveriesList) Run(ctx context.Context, c *cli.IO) error {
 	return listDeliveries(ctx, c, &cmd.RemoteFlags, cmd.PageFlags, params)
 }
 
-func deliveryTable(w io.Writer, deliveries []client.Delivery) {
+func deliveryTable(w io.Writer, name cli.StatusNamer, deliveries []client.Delivery) {
 	fmt.Fprintln(w, "ID\tHANDLER\tSOURCE\tMESSAGE ID\tSTATUS\tRETRIES\tCLAIM SEQ\tLAST ERROR")
 	for _, d := range deliveries {
-		status := string(d.Status)
+		status := name(string(d.Status))
 		if d.Status == client.DeliveryStatusPENDING && d.NextRetryTime != nil && d.NextRetryTime.After(time.Now()) {
 			status += ", due " + cli.Stamp(*d.NextRetryTime)
 		}
@@ -118,7 +118,7 @@ func (cmd *deliveriesGet) Run(ctx context.Context, c *cli.IO, api *client.Client
 		return err
 	}
 	return cmd.Show(c, found, func(w io.Writer) {
-		deliveryTable(w, []client.Delivery{found.Delivery})
+		deliveryTable(w, cli.StatusesFor(c.Out), []client.Delivery{found.Delivery})
 		if found.Wait != nil {
 			fmt.Fprintf(w, "\n%s\n", waitText(found.Wait))
 		}
@@ -183,7 +183,9 @@ func (cmd *deliveriesRetry) Run(ctx context.Context, c *cli.IO) error {
 			deliveries[slices.IndexFunc(deliveries, func(d client.Delivery) bool { return d.ID == now.ID })] = now
 		}
 	}
-	err = cmd.Show(c, cli.List[client.Delivery]{Items: deliveries}, func(w io.Writer) { deliveryTable(w, deliveries) })
+	err = cmd.Show(c, cli.List[client.Delivery]{Items: deliveries}, func(w io.Writer) {
+		deliveryTable(w, cli.StatusesFor(c.Out), deliveries)
+	})
 	if err != nil || len(retried) > 0 {
 		return cmp.Or(err, failure)
 	}

@@ -59,7 +59,7 @@ func checkStatus(check client.GapCheck) string {
 }
 
 // PrintCompleteness prints up to when a source is complete. It prints nothing for a source that reads a queue or an
-// outbox, or if the server runs an earlier release.
+// outbox, or if the request fails.
 func PrintCompleteness(ctx context.Context, w io.Writer, api *client.Client, source client.Source) {
 	if source.Queue != "" || source.Provider == inbox.ProviderOutbox {
 		return

@@ -56,7 +56,7 @@ func (cmd *LookupCommand) Run(ctx context.Context, c *cli.IO, api *client.Client
 
 	return cmd.Show(c, found, func(w io.Writer) {
 		if len(found.Items) > 0 {
-			lookupTimeline(w, found.Items)
+			lookupTimeline(w, cli.StatusesFor(c.Out), found.Items)
 		}
 		for _, key := range unknown {
 			fmt.Fprintf(w, "No message has %s as a key or as the provider's ID.\n", cli.Untrusted(key))
@@ -101,17 +101,17 @@ func (cmd *LookupCommand) unknownKeys(ctx context.Context, api *client.Client, a
 }
 
 // lookupTimeline prints messages from oldest to newest, with a row for each delivery.
-func lookupTimeline(w io.Writer, found []client.Found) {
+func lookupTimeline(w io.Writer, name cli.StatusNamer, found []client.Found) {
 	fmt.Fprintln(w, "RECEIVED\tSOURCE\tTYPE\tMESSAGE\tMATCH\tHANDLER\tSTATUS\tLAST ERROR")
 	for _, f := range slices.Backward(found) {
 		m := f.Message
 		columns := fmt.Sprintf("%s\t%s\t%s\t%s\t%s", cli.Stamp(m.ReceivedAt), m.Source, cli.Untrusted(m.MessageType),
 			m.ID, matchText(m.Match))
 		if len(f.Deliveries) == 0 {
-			fmt.Fprintf(w, "%s\t-\t%s\t-\n", columns, m.Status)
+			fmt.Fprintf(w, "%s\t-\t%s\t-\n", columns, name(string(m.Status)))
 		}
 		for _, d := range f.Deliveries {
-			fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", columns, d.Handler, d.Status, cli.OrDash(d.LastError))
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", columns, d.Handler, name(string(d.Status)), cli.OrDash(d.LastError))
 			columns = "\t\t\t\t"
 		}
 	}
@@ -134,7 +134,7 @@ var matchWords = map[string]string{
 	"webhook_id": "webhook-id",
 }
 
-// matchText says why a message was found. An older server doesn't tell.
+// matchText says why a message was found. m is nil if no part of it has matched by itself.
 func matchText(m *client.Match) string {
 	switch {
 	case m == nil:
@@ -156,13 +156,13 @@ func matchText(m *client.Match) string {
 }
 
 // searchTable prints the result of a search. That of a text search shows what has matched.
-func searchTable(w io.Writer, messages []client.Message) {
+func searchTable(w io.Writer, name cli.StatusNamer, messages []client.Message) {
 	if len(messages) == 0 || messages[0].Match == nil {
-		messageTable(w, messages)
+		messageTable(w, name, messages)
 		return
 	}
 	var table strings.Builder
-	messageTable(&table, messages)
+	messageTable(&table, name, messages)
 	rows := strings.Split(table.String(), "\n")
 	fmt.Fprintf(w, "%s\tMATCH\n", rows[0])
 	for i, m := range messages {

@@ -58,7 +58,7 @@ func withMessage[T any](
 	var text strings.Builder
 	fmt.Fprintf(&text, "several messages have the id %s; use one of these numbers instead:\n", cli.Untrusted(name))
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	messageTable(table, found.Items)
+	messageTable(table, cli.StatusesFor(&text), found.Items)
 	_ = table.Flush() // writing to memory can't fail
 	several := client.Problem{Status: http.StatusConflict, Title: strings.TrimSpace(text.String())}
 	return answer, &client.Error{Problem: several}

@@ -67,7 +67,7 @@ func (cmd *messagesList) Run(ctx context.Context, c *cli.IO, api *client.Client)
 	for i, m := range found.Items {
 		rows[i] = atHandler(m, cmd.Handler)
 	}
-	if err := cmd.Show(c, found, func(w io.Writer) { searchTable(w, rows) }); err != nil {
+	if err := cmd.Show(c, found, func(w io.Writer) { searchTable(w, cli.StatusesFor(c.Out), rows) }); err != nil {
 		return err
 	}
 	writeSearched(c.Err, searched)
@@ -100,15 +100,15 @@ func writeUnsearched[N int | int64](w io.Writer, count *N, detail *string) {
 	}
 }
 
-func messageTable(w io.Writer, messages []client.Message) {
+func messageTable(w io.Writer, name cli.StatusNamer, messages []client.Message) {
 	fmt.Fprintln(w, "ID\tRECEIVED\tSOURCE\tTYPE\tMESSAGE ID\tBUSINESS KEY\tSTATUS")
 	for _, m := range messages {
-		status := string(m.Status)
+		status := name(string(m.Status))
 		if m.Status == client.StatusDUPLICATE && m.DuplicateOf != nil {
 			status += " of " + *m.DuplicateOf
 		}
 		if m.Status == client.StatusDONE && m.Discarded {
-			status += ", partly DISCARDED"
+			status += ", partly " + name(string(client.StatusDISCARDED))
 		}
 		if m.ErasedAt != nil {
 			status += ", erased"
@@ -152,7 +152,7 @@ func (cmd *messagesGet) Run(ctx context.Context, c *cli.IO, api *client.Client) 
 		return c.WriteBody(body)
 	}
 	return cmd.Show(c, found, func(w io.Writer) {
-		messageTable(w, []client.Message{found.Message})
+		messageTable(w, cli.StatusesFor(c.Out), []client.Message{found.Message})
 		if found.DifferentFrom != nil {
 			fmt.Fprintf(w, "\nIts id has a suffix, because message %s has the same id and a different body or query.\n",
 				*found.DifferentFrom)
@@ -164,7 +164,7 @@ func (cmd *messagesGet) Run(ctx context.Context, c *cli.IO, api *client.Client) 
 			fmt.Fprintf(w, "\nQuery: %s\n", cli.Untrusted(*found.Query))
 		}
 		fmt.Fprintln(w)
-		deliveryTable(w, found.Deliveries)
+		deliveryTable(w, cli.StatusesFor(c.Out), found.Deliveries)
 		fmt.Fprintln(w, "\nHEADER\tVALUE")
 		for _, h := range found.Headers {
 			fmt.Fprintf(w, "%s\t%s\n", cli.Untrusted(h.Name), cli.Untrusted(h.Value))

@@ -117,7 +117,7 @@ func (cmd *parkedAction) act(
 		shown[0].ClaimSeq = *cmd.ClaimSeq // it may have been claimed again already
 		shown, err = wait.awaitDeliveries(ctx, c, api, shown)
 	}
-	return cmp.Or(cmd.Show(c, shown[0], func(w io.Writer) { deliveryTable(w, shown) }), err)
+	return cmp.Or(cmd.Show(c, shown[0], func(w io.Writer) { deliveryTable(w, cli.StatusesFor(c.Out), shown) }), err)
 }
 
 type parkedRetry struct {

@@ -21,7 +21,7 @@ type ReplayCommand struct {
 	Message    string                  `arg:"" optional:"" help:"The number that inboxd gave the message, or the provider's ID, such as evt_123. Without --failed, the handlers that have accepted it get it again, or else those at which it was discarded or marked as delivered. Omit it to select messages with flags."`
 	Failed     bool                    `help:"Select the failed and parked deliveries: all of them, or those of the message or the filter flags. A handler that has accepted a message doesn't get it again."`
 	ToHandler  []string                `placeholder:"NAME,…" help:"Deliver only to these handlers. With filter flags, give just one. If --handler names another handler, its messages are sent to this handler, except those that this handler already received."`
-	Status     *client.JobFilterStatus `placeholder:"S" help:"Status of the messages to replay: FAILED, MANUAL_REQUIRED (parked), DONE, DISCARDED, UNROUTED or DUPLICATE. FAILED is the same as --failed. DONE includes those that were marked as delivered, unless you give a time of delivery. With a time of delivery, the default is DONE."`
+	Status     *client.JobFilterStatus `placeholder:"S" explains_values:"" help:"Status of the messages to replay: FAILED, MANUAL_REQUIRED (parked), DONE, DISCARDED, UNROUTED or DUPLICATE. FAILED is the same as --failed. DONE includes those that were marked as delivered, unless you give a time of delivery. With a time of delivery, the default is DONE."`
 	Missed     bool                    `help:"Select stored messages that match the handler in --to-handler and that it has never received. With --status DISCARDED, only those that were discarded at a deleted handler."`
 	OutOfOrder bool                    `help:"Select the messages that restore the order at the handler in --handler, after the finding order_broken. Of webhooks, it sends only the newest states. --type adds facts such as invoice.paid, separated by commas, which your app may then book again."`
 	filters.Set
@@ -95,7 +95,8 @@ func (cmd *ReplayCommand) Run(ctx context.Context, c *cli.IO) error {
 	if cmd.Wait {
 		found.Deliveries, err = cmd.awaitDeliveries(ctx, c, api, found.Deliveries)
 	}
-	return cmp.Or(cmd.Show(c, found, func(w io.Writer) { deliveryTable(w, found.Deliveries) }), err)
+	table := func(w io.Writer) { deliveryTable(w, cli.StatusesFor(c.Out), found.Deliveries) }
+	return cmp.Or(cmd.Show(c, found, table), err)
 }
 
 // hintSkippedReplay warns if a replay may go to an app that was written for the provider. It can't tell a replay from a

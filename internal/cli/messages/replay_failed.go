@@ -133,7 +133,8 @@ func (cmd *ReplayCommand) runFailedMessage(ctx context.Context, c *cli.IO) error
 			replayed.Deliveries, failure = cmd.awaitDeliveries(ctx, c, api, before)
 		}
 	}
-	return cmp.Or(cmd.Show(c, replayed, func(w io.Writer) { deliveryTable(w, replayed.Deliveries) }), failure)
+	table := func(w io.Writer) { deliveryTable(w, cli.StatusesFor(c.Out), replayed.Deliveries) }
+	return cmp.Or(cmd.Show(c, replayed, table), failure)
 }
 
 // hintRisks prints the risks of retrying these deliveries of one message. Like a job, it mentions repeated work only in

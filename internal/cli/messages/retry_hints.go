@@ -3,7 +3,6 @@ package messages
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -30,10 +29,7 @@ func explainEmptySelection(c *cli.IO, job client.NewJob, plan client.JobPlan) {
 	var unfinished []string
 	retryable := false
 	for _, u := range plan.Instead {
-		text := fmt.Sprintf("%d %s", u.Deliveries, u.Status)
-		if cli.IsTerminal(c.Err) {
-			text = cli.InWords(text)
-		}
+		text := fmt.Sprintf("%d %s", u.Deliveries, cli.StatusesFor(c.Err)(string(u.Status)))
 		if u.AtLeast != nil {
 			text = "at least " + text
 		}
@@ -80,18 +76,12 @@ func HintFailed(ctx context.Context, c *cli.IO, api *client.Client, f client.Job
 // hintLeftOut prints the commands that send the failed deliveries which a replay job leaves out. handlers are those
 // that the server has named.
 func hintLeftOut(c *cli.IO, job client.NewJob, handlers []string) {
-	askedForFailed := slices.ContainsFunc(job.Filter.MessageStatus, func(s client.Status) bool {
-		return hasFailed(client.DeliveryStatus(s))
-	})
-	switch {
-	case len(handlers) > 0:
-		fmt.Fprintf(c.Err, "This replay leaves out the failed deliveries to %s. To send them:\n",
-			strings.Join(handlers, ", "))
-	case job.Action == client.NewJobActionReplay && askedForFailed: // an older server names no handlers
-		fmt.Fprintln(c.Err, "This replay leaves out failed deliveries. To send them:")
-	default:
+	if len(handlers) == 0 {
 		return
 	}
+	fmt.Fprintf(c.Err, "This replay leaves out the failed deliveries to %s. To send them:\n",
+		strings.Join(handlers, ", "))
+
 	f := job.Filter
 	f.DeliveredFrom = nil
 	f.DeliveredTo = nil

@@ -29,10 +29,7 @@ func (cmd *TailCommand) Run(ctx context.Context, c *cli.IO, api *client.Client) 
 	lines := json.NewEncoder(safejson.Escaping(c.Out))
 	lines.SetEscapeHTML(false)
 	warn := func(err error) { fmt.Fprintln(c.Err, "inboxd: disconnected, reconnecting:", err) }
-	status := func(value string) string { return value }
-	if cli.IsTerminal(c.Out) {
-		status = cli.InWords
-	}
+	status := cli.StatusesFor(c.Out)
 	return api.Follow(ctx, params, warn, func(e client.TailEvent) error {
 		if cmd.JSON {
 			return lines.Encode(e)
@@ -45,7 +42,7 @@ func (cmd *TailCommand) Run(ctx context.Context, c *cli.IO, api *client.Client) 
 	})
 }
 
-func tailLine(e client.TailEvent, status func(string) string) string {
+func tailLine(e client.TailEvent, status cli.StatusNamer) string {
 	if m := e.Message; m != nil {
 		return fmt.Sprintf("%s  message   %s  %s  %s  %s  %s", cli.Stamp(m.ReceivedAt), m.ID, m.Source,
 			cli.Untrusted(m.MessageType), cli.Untrusted(m.MessageID), status(string(m.Status)))

@@ -92,9 +92,9 @@ func (cmd *ConnectCommand) Run(ctx context.Context, c *cli.IO) error {
 		warnOfConnection(c, made)
 		return cmd.Show(c, made, nil)
 	case cmd.DryRun:
-		return cmd.showDryRun(c, withBriefWarnings(made))
+		return cmd.showDryRun(c, made)
 	}
-	return cmd.showConnected(c, withBriefWarnings(made), request.Source.Secrets)
+	return cmd.showConnected(c, made, request.Source.Secrets)
 }
 
 // waysOn returns the commands for what a user may have meant, if a name is taken.

@@ -18,19 +18,6 @@ func warnOfConnection(c *cli.IO, made client.Connected) {
 	printWarnings(c, made.Warnings)
 }
 
-// withBriefWarnings returns the response with the warnings that connect prints without --json.
-func withBriefWarnings(made client.Connected) client.Connected {
-	brief := func(warnings []string) (shortened []string) {
-		for _, warning := range warnings {
-			shortened = append(shortened, connect.BriefWarning(warning, made.Source.Access.PathToken))
-		}
-		return shortened
-	}
-	made.Warnings = brief(made.Warnings)
-	made.Source.Warnings = brief(made.Source.Warnings)
-	return made
-}
-
 // showDryRun prints a file for inboxd apply, with the reason for each setting in a comment.
 func (cmd *ConnectCommand) showDryRun(c *cli.IO, made client.Connected) error {
 	warnOfConnection(c, made)
@@ -50,7 +37,7 @@ func (cmd *ConnectCommand) showDryRun(c *cli.IO, made client.Connected) error {
 func (cmd *ConnectCommand) showConnected(c *cli.IO, made client.Connected, secrets []string) error {
 	if err := cmd.Show(c, nil, func(w io.Writer) {
 		cmd.printCreated(w, made, secrets)
-		if made.Summary != nil { // an older server has none
+		if made.Summary != nil { // the schema makes it optional
 			fmt.Fprintln(w, strings.ReplaceAll(cli.OneLine(*made.Summary), ". ", ".\n"))
 		}
 		fmt.Fprintln(w, "Manual: docs/when-your-app-fails.md\nSettings: inboxd export")

@@ -161,7 +161,7 @@ type handlerFlags struct {
 type handlersCreate struct {
 	cli.RemoteFlags
 	handlerFlags
-	Name      string   `arg:"" help:"Name of the new handler."`
+	Name      string   `arg:"" obvious:"" help:"Name of the new handler."`
 	HandlerTo string   `type:"url" name:"to" placeholder:"URL" help:"URL to which the handler's messages are delivered."`
 	Source    []string `required:"" placeholder:"NAME" help:"Sources whose messages the handler receives; * means all sources."`
 	Paused    *bool    `help:"Create the handler paused. Its messages stay queued until you resume it."`
@@ -398,9 +398,11 @@ func (cmd *handlersBlocked) Run(ctx context.Context, c *cli.IO, api *client.Clie
 	}
 	return cmd.Show(c, found, func(w io.Writer) {
 		fmt.Fprintln(w, "SOURCE\tORDERING KEY\tDELIVERY\tCLAIM SEQ\tSTATUS\tRECEIVED\tWAITING\tERROR")
+		name := cli.StatusesFor(c.Out)
 		for _, k := range found.Items {
 			fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\t%s\n", k.Source, cli.Untrusted(k.OrderingKey), k.Delivery,
-				k.ClaimSeq, k.Status, cli.Stamp(k.ReceivedAt), cli.FormatCount(k.Waiting), cli.OrDash(k.LastError))
+				k.ClaimSeq, name(string(k.Status)), cli.Stamp(k.ReceivedAt), cli.FormatCount(k.Waiting),
+				cli.OrDash(k.LastError))
 		}
 	})
 }

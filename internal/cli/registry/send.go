@@ -28,7 +28,7 @@ type SendCommand struct {
 	cli.PasswordFlags
 	gateway.SecretSettings
 	gateway.CatalogSettings
-	Source string `arg:"" help:"Name of the source."`
+	Source string `arg:"" obvious:"" help:"Name of the source."`
 	To     string `placeholder:"URL" help:"With --database-url: the base URL at which inboxd receives webhooks. The default is that of an instance running on this machine, or else http://127.0.0.1:8080."`
 	Public string `name:"public-url" placeholder:"URL" help:"With --database-url: the server's --public-url. Needed if the provider signs the URL and the source has no public URL of its own."`
 	Type   string `placeholder:"T" help:"Message type of the sample message, such as charge.refunded. The default depends on the provider."`

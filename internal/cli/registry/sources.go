@@ -75,7 +75,7 @@ func (cmd *sourcesList) Run(ctx context.Context, c *cli.IO, api *client.Client) 
 	}
 	return cmd.Show(c, found, func(w io.Writer) {
 		sourceTable(w, found.Items)
-		// The error is ignored: a scoped token may not list unregistered paths, and an older server may lack the route.
+		// The error is ignored: a scoped token may not list unregistered paths.
 		if unregistered, err := client.Read[client.UnregisteredList](api.ListUnregistered(ctx)); err == nil {
 			hintUnregistered(w, unregistered.Items)
 		}
@@ -164,7 +164,7 @@ type sourceFlags struct {
 	OutcomeDays    *int     `placeholder:"N" help:"Number of days to keep delivery results and failed attempts. Must be at least --message-days."`
 	KeyDays        *int     `placeholder:"N" help:"Number of days for which a repeated message is recognised as a duplicate. Must be at least --outcome-days."`
 
-	LookupKeys   []string `name:"lookup-key" aliases:"lookup-keys" sep:"none" placeholder:"TEMPLATE" xor:"lookup" help:"A value by which inboxd lookup finds the source's messages, such as {json:data.object.metadata.order_id}. Repeat the flag for several keys. They add to the sheet's keys, and replace the previous list."`
+	LookupKeys   []string `name:"lookup-key" sep:"none" placeholder:"TEMPLATE" xor:"lookup" help:"A value by which inboxd lookup finds the source's messages, such as {json:data.object.metadata.order_id}. Repeat the flag for several keys. They add to the sheet's keys, and replace the previous list."`
 	NoLookupKeys bool     `xor:"lookup" help:"Remove the source's own lookup keys."`
 
 	TenantKey *string `allowempty:"" placeholder:"TEMPLATE" help:"Where a message names its tenant, such as {header:X-Shopify-Shop-Domain}. A handler's --tenant-rate applies to each tenant. A new source gets its sheet's key. An empty value removes it."`
@@ -340,7 +340,7 @@ type sourcesCreate struct {
 	gateway.CatalogSettings
 	Name     string `arg:"" help:"Name of the new source. It becomes part of the webhook URL, /in/NAME."`
 	Provider string `required:"" placeholder:"SHEET" help:"Provider whose signature scheme verifies the source's requests, such as stripe. See inboxd providers list."`
-	Mock     bool   `aliases:"trial" help:"Create a source for testing with inboxd send. Its secrets are generated, and so is a public URL if the provider signs the URL. Requests from the real provider are refused."`
+	Mock     bool   `help:"Create a source for testing with inboxd send. Its secrets are generated, and so is a public URL if the provider signs the URL. Requests from the real provider are refused."`
 }
 
 func (cmd *sourcesCreate) Run(ctx context.Context, c *cli.IO) error {

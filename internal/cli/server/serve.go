@@ -5,11 +5,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"strings"
 	"text/tabwriter"
 	"time"
-
-	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/apply"
@@ -32,9 +29,10 @@ type ServeCommand struct {
 // Run runs an instance until ctx is done.
 func (cmd *ServeCommand) Run(ctx context.Context, c *cli.IO) error {
 	log := cmd.Logger(c.Err)
-	if hint := c.SetupFileHint(); hint != "" && cmd.SecretKeys == "" && cmd.SecretKeysFile == "" {
+	hint := c.SetupFileHint()
+	keyIsElsewhere := hint != "" && cmd.SecretKeys == "" && cmd.SecretKeysFile == ""
+	if keyIsElsewhere {
 		log.Warn().Msg("this instance has no encryption key. " + hint)
-		log = log.Hook(zerolog.HookFunc(dropNewKeyAdvice))
 	}
 	ctx, _ = dberr.WithLogins(ctx) // so that readiness learns of a refusal that only isWritable gets
 	gate := startgate.New()
@@ -42,6 +40,7 @@ func (cmd *ServeCommand) Run(ctx context.Context, c *cli.IO) error {
 	g, err := gateway.New(startgate.With(ctx, gate), gateway.Config{
 		DatabaseURL: cmd.DatabaseURL, Settings: cmd.Settings, Version: c.Version, Log: log,
 		Functions: c.Functions, TraceFromEnvironment: true, CreateKeyFile: true, Mistakes: c.Mistakes,
+		KeyIsElsewhere: keyIsElsewhere,
 	})
 	if err != nil {
 		return err
@@ -56,13 +55,6 @@ func (cmd *ServeCommand) Run(ctx context.Context, c *cli.IO) error {
 		s.apply = func(ctx context.Context) error { return file.ApplyAtStart(ctx, g, cmd.Catalog, log) }
 	}
 	return s.run(ctx)
-}
-
-// dropNewKeyAdvice drops the gateway's advice to generate a key, which couldn't decrypt the stored secrets.
-func dropNewKeyAdvice(e *zerolog.Event, _ zerolog.Level, message string) {
-	if strings.HasPrefix(message, "no encryption key is configured") {
-		e.Discard()
-	}
 }
 
 // MigrateCommand is `inboxd migrate`.

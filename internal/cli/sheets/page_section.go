@@ -30,7 +30,7 @@ func newProviderSection(catalog *providers.Catalog, p *providers.Provider) (prov
 		return providerSection{
 			Purpose: "Create a source that reads a [queue](queues.md)",
 			Command: "inboxd sources create orders --provider queue --queue 'amqp://localhost/?queue=orders'",
-			Outage:  outageText(vendor, p), Notes: providerNotes(p, providers.Variant{}),
+			Outage:  outageText(vendor, p), Notes: providerNotes(p, providers.Variant{}, nil),
 		}, nil
 	}
 	source := inbox.Source{Provider: p.Name}
@@ -44,7 +44,9 @@ func newProviderSection(catalog *providers.Catalog, p *providers.Provider) (prov
 	return providerSection{
 		Purpose: "[Connect](#connect-a-provider) " + cli.MarkdownText(p.Facts.Vendor),
 		Command: connectLine(p, plan, source.Variant != ""),
-		Outage:  outageText(vendor, p), Notes: append(providerNotes(p, plan.Variant), urlNotes(catalog, p)...),
+		Outage:  outageText(vendor, p),
+		Notes: append(providerNotes(p, plan.Variant, catalog.VariantWarnings(p.Name, plan.Variant.Name)),
+			urlNotes(catalog, p)...),
 	}, nil
 }
 
@@ -132,27 +134,29 @@ func outageText(vendor string, p *providers.Provider) string {
 // detailPrefix begins the pitfalls that the page leaves to inboxd providers show.
 const detailPrefix = "Detail: "
 
-var (
-	// sharedAdvice matches the parts of a warning that the section "Unsigned parts" states once.
-	sharedAdvice = regexp.MustCompile(` \(used for [^)]+\)|\. Anyone who has seen a request can resend it with .+`)
-	// unsignedBody matches a pitfall's first sentence if it only says that the body isn't signed.
-	unsignedBody = regexp.MustCompile(`^[\w ,]+(authenticates the sender, but not|doesn't protect) the body\. ?|` +
-		`^The body is not signed\. ?`)
-)
+// unsignedBody matches a pitfall's first sentence if it only says that the body isn't signed.
+var unsignedBody = regexp.MustCompile(`^[\w ,]+(authenticates the sender, but not|doesn't protect) the body\. ?|` +
+	`^The body is not signed\. ?`)
 
-// providerNotes returns the warnings of a variant, and then the provider's pitfalls.
-func providerNotes(p *providers.Provider, v providers.Variant) (notes []string) {
-	const link = "[signature](#unsigned-parts) doesn't"
-	for _, warning := range v.Warnings {
-		if short := sharedAdvice.ReplaceAllString(warning, ""); short != warning {
-			warning = strings.Replace(short, "signature doesn't", link, 1) + "."
+// providerNotes returns the warnings of a variant, and then the provider's pitfalls. The section "Unsigned parts" has
+// the advice that several warnings share.
+func providerNotes(p *providers.Provider, v providers.Variant, warnings []providers.Warning) (notes []string) {
+	const signature = "The [signature](#unsigned-parts) "
+	warnsOfBody := false
+	for _, w := range warnings {
+		text := w.Text
+		if w.Body {
+			text = signature + "doesn't protect the body."
+			warnsOfBody = true
+		} else if len(w.Unsigned) > 0 {
+			text = signature + "doesn't cover " + strings.Join(w.Unsigned, ", ") + "."
 		}
-		notes = append(notes, "**Warning:** "+warning)
+		notes = append(notes, "**Warning:** "+text)
 	}
 	if v.Decisions != "" {
 		notes = append(notes, "**Warning:** "+v.Decisions)
 	}
-	if v.Unsigned && !strings.Contains(strings.Join(notes, ""), link+" protect the body") {
+	if v.Unsigned && !warnsOfBody {
 		notes = append(notes, "The body [isn't signed](#unsigned-parts).")
 	}
 	for _, pitfall := range p.Facts.Pitfalls {

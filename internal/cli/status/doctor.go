@@ -73,7 +73,7 @@ func (cmd *DoctorCommand) Run(ctx context.Context, c *cli.IO) error {
 				Severity: client.FindingSeverity(f.Severity), Kind: f.Kind,
 				Source: cli.TextOrNil(f.Source), Handler: cli.TextOrNil(f.Handler),
 				Problem: f.Problem, Effect: f.Effect, Commands: append([]string{}, f.Commands...),
-				Cause: cli.TextOrNil(f.Cause),
+				Cause: cli.TextOrNil(f.Cause), Needs: cli.TextOrNil(string(f.Needs)),
 			}
 			for _, other := range f.OtherCommands {
 				shown.OtherCommands = append(shown.OtherCommands, client.OtherCommand(other))
@@ -224,11 +224,6 @@ func (cmd *DoctorCommand) explain(err error) inbox.Finding {
 		}
 		f.Effect = "Commands that use the API will fail."
 		f.Commands = []string{"export INBOXD_TOKEN=$(inboxd tokens create NAME)"}
-	case refusal.Status == http.StatusNotFound:
-		f.Severity = inbox.SeverityWarning
-		f.Kind = "instance_old"
-		f.Problem = "The instance runs an earlier release, which has no diagnostics."
-		f.Effect = "Upgrade the instance to the release of this command."
 	default:
 		f.Kind = "api_failing"
 		f.Problem = "inboxd's API responds with an error: " + reason + "."

@@ -9,10 +9,10 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 )
 
-// HealthColumns returns the table columns HEALTH and PROBLEM. Servers of earlier releases report no health.
+// HealthColumns returns the table columns HEALTH and PROBLEM.
 func HealthColumns(h *client.Health) string {
 	if h == nil {
-		return string(client.HealthUnknown) + "\tthe server runs an earlier release; see inboxd doctor"
+		return string(client.HealthUnknown) + "\t-"
 	}
 	problem := "-"
 	if len(h.Findings) > 0 && h.Findings[0].Severity != client.SeverityNote {

@@ -3,7 +3,6 @@ package usage
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -127,13 +126,12 @@ func (page *commandsPage) command(command *kong.Node) {
 	}
 }
 
-// obviousArgument matches the help of an argument that only names what the command acts on.
-var obviousArgument = regexp.MustCompile(`^Name of the (new )?\w+\.$`)
-
-// describedArguments returns the arguments of a command that need a description.
+// describedArguments returns the arguments of a command that need a description. The name of what the command acts
+// on needs none.
 func describedArguments(command *kong.Node) []*kong.Positional {
 	return slices.DeleteFunc(slices.Clone(command.Positional), func(argument *kong.Positional) bool {
-		return argument.Required && obviousArgument.MatchString(argumentHelp(command, argument))
+		isObjectName := argument.Help == "" && objectKind(command, argument) != ""
+		return argument.Required && (isObjectName || argument.Tag.Has("obvious"))
 	})
 }
 

@@ -73,7 +73,7 @@ func TestDoubtfulArguments(t *testing.T) {
 		line, warning string // + stands for a space in an argument
 		refused       bool
 	}{
-		{line: "messages list --where a --expression b", refused: true},
+		{line: "messages list --expression a --expression b", refused: true},
 		{line: "messages list --notices --no-notices", refused: true},
 		{line: "messages list --text a --text b --text b", refused: true},
 		{line: "messages list --status parked --status MANUAL_REQUIRED"},

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -238,10 +237,11 @@ func flagName(flag *kong.Flag) string {
 	return name + "=" + value
 }
 
-// flagHelp returns a flag's help text. It appends the values of an enum if the text doesn't name them.
+// flagHelp returns a flag's help text. It appends the values of one of the API's enums. The text itself explains the
+// values of a flag with its own enum, or with the tag explains_values.
 func flagHelp(flag *kong.Flag) string {
 	values := choices(flag.Value)
-	if len(values) == 0 || strings.Contains(flag.Help, values[0]) {
+	if len(values) == 0 || flag.Enum != "" || flag.Tag.Has("explains_values") {
 		return flag.Help
 	}
 	return flag.Help + " One of " + strings.Join(values, ", ") + "."
@@ -264,16 +264,15 @@ func defaultOf(node *kong.Node, flag *kong.Flag) string {
 	return apiSchemas()[schema][strings.ReplaceAll(flag.Name, "-", "_")]
 }
 
-// endsWithDefault matches a default at the end of a description in the OpenAPI document. The document avoids the
-// keyword "default", because code generators would make such a field required.
-var endsWithDefault = regexp.MustCompile("By default `?(\\S+?)`?\\.\\s*$")
-
-// apiSchemas returns the defaults in the OpenAPI document, by schema and property.
+// apiSchemas returns the defaults in the OpenAPI document, by schema and property. They have the keyword
+// "x-default", because code generators would make a field with "default" required.
 var apiSchemas = sync.OnceValue(func() map[string]map[string]string {
 	var document struct {
 		Components struct {
 			Schemas map[string]struct {
-				Properties map[string]struct{ Description string }
+				Properties map[string]struct {
+					Default string `yaml:"x-default"`
+				}
 			}
 		}
 	}
@@ -284,10 +283,7 @@ var apiSchemas = sync.OnceValue(func() map[string]map[string]string {
 	for name, schema := range document.Components.Schemas {
 		defaults[name] = make(map[string]string)
 		for property, of := range schema.Properties {
-			found := endsWithDefault.FindStringSubmatch(of.Description)
-			if found != nil && found[1] != "empty" && found[1] != "false" {
-				defaults[name][property] = found[1]
-			}
+			defaults[name][property] = of.Default
 		}
 	}
 	return defaults

@@ -1,7 +1,6 @@
 package usage_test
 
 import (
-	"fmt"
 	"os"
 	"regexp"
 	"strings"
@@ -11,12 +10,10 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-func TestOnlyTheStatusColumnIsInWords(t *testing.T) {
+func TestAPipeGetsTheStatusValues(t *testing.T) {
 	t.Parallel()
-	const tables = "TYPE\tSTATUS\tERROR\nDONE\t%s\tFAILED\nSTATUS\t%s\t-\n\nHEADER\tVALUE\nx\tSTATUS\ny\tDONE\n"
-	got := cli.TablesInWords(fmt.Sprintf(tables, "MANUAL_REQUIRED", "DONE, partly DISCARDED"))
-	if want := fmt.Sprintf(tables, "parked", "done, partly discarded"); got != want {
-		t.Errorf("tablesInWords = %q, want %q", got, want)
+	if got := cli.StatusesFor(&strings.Builder{})("MANUAL_REQUIRED"); got != "MANUAL_REQUIRED" {
+		t.Errorf("a pipe gets %q", got)
 	}
 }
 
@@ -28,7 +25,7 @@ func TestStatusWords(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, status := range inbox.Statuses() {
-		word := cli.InWords(string(status))
+		word := cli.StatusWord(string(status))
 		if !regexp.MustCompile(string(status) + `: \[\s*'(?i:` + word + `)'`).Match(console) {
 			t.Errorf("the console doesn't call %s %q", status, word)
 		}

@@ -30,9 +30,9 @@ WITH result AS (
                 (SELECT @retry_counts::integer[]), (SELECT @classes::text[]), (SELECT @statuses::integer[]),
                 (SELECT @durations::interval[]), (SELECT @errors::text[]), (SELECT @bodies::bytea[]),
                 (SELECT @failures::text[]), (SELECT @asked::interval[]), (SELECT @extra::boolean[]),
-                (SELECT @excused::boolean[]))
+                (SELECT @excused::boolean[]), (SELECT @causes::text[]))
          AS r (id, handler_id, token, permanent, uncounted, delay, tried, class, response_status, duration, error, body,
-               failure, asked, extra, excused)
+               failure, asked, extra, excused, cause)
 ), moved AS (
     UPDATE delivery AS d
     SET status = CASE WHEN ` + failureParks + ` THEN 'MANUAL_REQUIRED'
@@ -52,12 +52,12 @@ WITH result AS (
     FROM result AS r
     WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id AND d.claim_token = r.token
     RETURNING d.id, d.handler_id, d.source_id, d.claim_seq, d.replay_no, d.status,
-              r.token, r.tried, r.response_status, r.duration, r.class, r.error, r.body, r.extra
+              r.token, r.tried, r.response_status, r.duration, r.class, r.error, r.body, r.extra, r.cause
 ), ledger AS (
     INSERT INTO attempt (id, handler_id, source_id, finished_at, claim_seq, claim_token, replay_no, retry_count,
-                         response_status, duration, class, error, owner, response_body, extra)
+                         response_status, duration, class, error, owner, response_body, extra, cause)
     SELECT id, handler_id, source_id, now(), claim_seq, token, replay_no, tried,
-           response_status, duration, class, error, @owner, body, extra
+           response_status, duration, class, error, @owner, body, extra, nullif(cause, '')::jsonb
     FROM moved
 )
 SELECT id, handler_id, status FROM moved`
@@ -81,6 +81,7 @@ func (s *Store) failedArgs(owner string, results []inbox.Result) pgx.StrictNamed
 	args["uncounted"] = pg.Column(results, func(r *inbox.Result) bool { return r.Uncounted || r.Excused })
 	args["excused"] = pg.Column(results, func(r *inbox.Result) bool { return r.Excused })
 	args["extra"] = pg.Column(results, func(r *inbox.Result) bool { return r.Early })
+	args["causes"] = pg.Column(results, func(r *inbox.Result) string { return r.Cause.Encode() })
 	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration {
 		return retries.Delay(s.Snapshot().Handler(r.Handler), r)
 	})

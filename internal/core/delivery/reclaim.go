@@ -158,7 +158,7 @@ func (s *Store) reclaim(
 		r.Delay = delay(r.Handler, r.RetryCount)
 		if left != nil && r.Delay > *left {
 			r.Verdict = inbox.VerdictPermanent
-			r.Error = "too old for another attempt; " + r.Error
+			r.Error = inbox.TooOld + r.Error
 		}
 		return r, err
 	})

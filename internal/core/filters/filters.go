@@ -36,7 +36,7 @@ type Common struct {
 	To            *time.Time `api:"to" placeholder:"TIME" help:"Select only what was received before this time."`
 	DeliveredFrom *time.Time `api:"delivered_from" placeholder:"TIME" help:"Select only what a handler accepted at or after this time. With --handler, only that handler counts."`
 	DeliveredTo   *time.Time `api:"delivered_to" placeholder:"TIME" help:"Select only what a handler accepted before this time."`
-	Expression    *string    `api:"expression" personal:"" aliases:"where" placeholder:"CEL" help:"Select messages that match this CEL expression, such as 'body.data.object.amount > 1000'."`
+	Expression    *string    `api:"expression" personal:"" placeholder:"CEL" help:"Select messages that match this CEL expression, such as 'body.data.object.amount > 1000'."`
 	Text          *string    `api:"text" personal:"" placeholder:"TEXT" help:"Select messages that contain this text in the body, the query or a header, ignoring case. Lists and jobs also search the responses that --keep-answers has stored."`
 	Messages      []string   `api:"messages" stored:"-" placeholder:"N,…" help:"Select only the messages with these numbers."`
 	Notices       *bool      `api:"notices" stored:"-" negatable:"" help:"Include inboxd's own notices, which is the default."`

@@ -212,7 +212,7 @@ func (s *storedSource) secretForOrder() []difference {
 		return nil
 	}
 	return []difference{{
-		setting: needs, command: "inboxd sources secrets add " + s.Name + " --secret-file -",
+		setting: needs, command: inbox.AddSecretCommand(s.Name),
 		cost:     "Its events aren't ordered without the secret " + needs + ".",
 		onlyWhen: []string{"you can enter it as " + needs + "=KEY"},
 	}}

@@ -47,7 +47,7 @@ func (p *Plan) signatureAdvice(source *inbox.Source, reason string) (advice stri
 			"else has sent it", []string{notes}
 	case config != "":
 		return "the source's secret or its config " + config + orProxy,
-			[]string{show, "inboxd sources secrets add " + source.Name + " --secret-file -"}
+			[]string{show, inbox.AddSecretCommand(source.Name)}
 	case p.scheme.Parameter != "":
 		return "the URL's parameter " + p.scheme.Parameter + " isn't the source's secret: check the URL that the " +
 			"provider calls, and that your app appends nothing to it", nil

@@ -12,10 +12,18 @@ import (
 // keepAtApp is the remedy for requests whose answer is a decision.
 const keepAtApp = "The provider never sees the app's answer, so leave those requests at the app's own URL."
 
+// DecisionWarning is about the requests whose answer the provider acts on. It is "" if the provider has none.
+func (p *Plan) DecisionWarning() string {
+	if p.Variant.Decisions == "" {
+		return ""
+	}
+	return p.Variant.Decisions + " " + keepAtApp
+}
+
 // Warnings says what may not work for an unchanged app, which no choice can prevent. url is the source's.
 func (p *Plan) Warnings(ctx context.Context, source, handler, url string) (warnings []string) {
-	if p.Variant.Decisions != "" {
-		warnings = append(warnings, p.Variant.Decisions+" "+keepAtApp)
+	if decision := p.DecisionWarning(); decision != "" {
+		warnings = append(warnings, decision)
 	}
 	inURL := func(word string) bool { return strings.Contains(strings.ToLower(url), word) }
 	if at := slices.IndexFunc(p.Variant.URLWithout, inURL); at >= 0 {

@@ -27,7 +27,8 @@ func TestWarningsNameWhatAnAppMayNeed(t *testing.T) {
 	for _, test := range []struct{ provider, variant, want string }{
 		{"paddle", "", "X-Forwarded-For"},
 		{"yookassa", "", "X-Forwarded-For"},
-		{"yookassa", "plain", "inboxd handlers change app --credentials-file -"},
+		{"yookassa", "plain", "docs/existing-endpoint.md#the-senders-address"},
+		{"mollie", "next_gen", "Run: inboxd sources change shop --variant classic-token"},
 		{"shopify", "events-by-resource", "events-by-object is recommended"},
 		{"shopify", "events-by-object", "give each subscription a query"},
 	} {

@@ -54,7 +54,7 @@ func (a *answerError) erased() string {
 // quoted returns the part of the error that every quotation contains. A breaker has the error without the prefix that
 // the processor adds, and a finding changes the punctuation at its end.
 func (a *answerError) quoted() string {
-	return strings.TrimRight(strings.TrimPrefix(a.Text, "too old for another attempt; "), ". ")
+	return strings.TrimRight(strings.TrimPrefix(a.Text, inbox.TooOld), ". ")
 }
 
 // eraseAnswers removes what handlers have answered to the messages, and all quotations of it.
@@ -89,7 +89,8 @@ WITH replaced AS (
     SELECT DISTINCT * FROM unnest(@old::text[], @new::text[]) AS r (old_text, new_text)
 ), attempts AS (
     UPDATE attempt
-    SET response_body = '', error = coalesce((SELECT new_text FROM replaced WHERE old_text = error), error)
+    SET response_body = '', cause = cause - 'answer',
+        error = coalesce((SELECT new_text FROM replaced WHERE old_text = error), error)
     WHERE id = ANY (@ids) AND (response_body <> '' OR error = ANY (@old))
 ), deliveries AS (` + delivery.EraseErrors + `
 ), outcomes AS (

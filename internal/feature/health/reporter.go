@@ -283,7 +283,6 @@ func (r *Reporter) AbleElsewhere(s inbox.Subject) bool {
 func FaultsOf(version int64, sources []*inbox.Source, handlers []*inbox.Handler) tally.Faults {
 	faults := tally.Faults{Version: version}
 	causes := make(map[string]int)
-	isStored := func(fault string) bool { return fault != "" && inbox.EnterSecretsCommand("", "", fault) == "" }
 	count := func(cause string) {
 		causes[cause]++
 		if causes[cause] > faults.SameCause {
@@ -293,13 +292,13 @@ func FaultsOf(version int64, sources []*inbox.Source, handlers []*inbox.Handler)
 	}
 
 	for _, s := range sources {
-		if s.Enabled && isStored(s.SecretFault) {
+		if s.Enabled && s.SecretFault != "" && len(s.MissingSecrets()) == 0 {
 			faults.Sources = append(faults.Sources, s.ID)
 			count(s.SecretFault)
 		}
 	}
 	for _, h := range handlers {
-		if isStored(h.SecretFault) {
+		if h.SecretFault != "" && len(h.MissingSecrets()) == 0 {
 			faults.Handlers = append(faults.Handlers, h.ID)
 			count(h.SecretFault)
 		}

@@ -29,10 +29,11 @@ type SourceFacts struct {
 
 // Backlog describes the messages that wait in a queue or an outbox.
 type Backlog struct {
-	Problem   string // the reader's error
-	Waiting   inbox.Count
-	Oldest    time.Time // zero if unknown
-	CountedAt time.Time // zero if never
+	Problem      string             // the reader's error
+	SecondReader inbox.SecondReader // of an outbox, if that is the problem
+	Waiting      inbox.Count
+	Oldest       time.Time // zero if unknown
+	CountedAt    time.Time // zero if never
 }
 
 // Source judges a source. before is its previous verdict, as the leader has stored it.

@@ -76,9 +76,9 @@ func (g *Guard) Admit(ctx context.Context, length time.Duration) error {
 	case wait:
 		return ErrWait
 	case hold:
-		return errors.New(Held)
+		return &inbox.SecondReaderError{Reader: inbox.ReaderCameFirst, Text: Held}
 	case standBy:
-		return fmt.Errorf("%s, namely %s", Standby, s.OwnerSource)
+		return &inbox.SecondReaderError{Reader: inbox.ReaderIsOlder, Text: Standby + ", namely " + s.OwnerSource}
 	case read, take:
 	}
 	g.owner.CompareAndSwap(nil, new(formatOwner(identity{
@@ -112,7 +112,8 @@ func (g *Guard) decide(ctx context.Context, l lease) (v verdict, s standing, err
 // Check also reports an outbox that two installations read.
 func (g *Guard) Check(ctx context.Context) error {
 	if g.watch.shared() {
-		return fmt.Errorf("%s, on the instance %.100q", Shared, g.other)
+		text := fmt.Sprintf("%s, on the instance %.100q", Shared, g.other)
+		return &inbox.SecondReaderError{Reader: inbox.ReaderShares, Text: text}
 	}
 	return g.outbox.Check(ctx)
 }

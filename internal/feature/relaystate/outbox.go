@@ -28,13 +28,14 @@ ON CONFLICT (source_id) DO UPDATE SET problem = '', count_error = @error`
 
 	// saveOutboxProblem ignores the problem if another instance has counted the outbox recently, and so can reach it.
 	saveOutboxProblem = `
-INSERT INTO outbox_state AS o (source_id, problem) VALUES (@source, @problem)
-ON CONFLICT (source_id) DO UPDATE SET problem = @problem
-WHERE o.problem <> @problem AND coalesce(o.counted_at, '-infinity') < now() - @recent::interval`
+INSERT INTO outbox_state AS o (source_id, problem, second_reader) VALUES (@source, @problem, @second_reader)
+ON CONFLICT (source_id) DO UPDATE SET problem = @problem, second_reader = @second_reader
+WHERE (o.problem, o.second_reader) IS DISTINCT FROM (@problem, @second_reader)
+  AND coalesce(o.counted_at, '-infinity') < now() - @recent::interval`
 
 	readOutboxStates = `
 SELECT s.name, o.counted_at, o.pending, o.more_pending, o.oldest_due, o.parked, o.more_parked, o.oldest_parked,
-       o.problem, o.count_error
+       o.problem, CASE WHEN o.problem = '' THEN '' ELSE coalesce(o.second_reader, '') END, o.count_error
 FROM outbox_state AS o JOIN source AS s ON s.id = o.source_id
 WHERE s.deleted_at IS NULL AND s.enabled AND s.provider = @provider
   AND (@sources::bigint[] IS NULL OR s.id = ANY (@sources))
@@ -61,6 +62,7 @@ func (db *DB) SaveOutboxState(ctx context.Context, sourceID int64, o inbox.Outbo
 		statement = saveOutboxProblem
 		args = pgx.StrictNamedArgs{
 			"source": sourceID, "problem": inbox.ValidText(o.Problem), "recent": outboxRecent,
+			"second_reader": string(o.SecondReader),
 		}
 	} else if o.CountError != "" {
 		statement = saveOutboxCountError
@@ -85,7 +87,7 @@ func OutboxStates(ctx context.Context, conn pg.Conn, within *inbox.Reach) ([]inb
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (o inbox.OutboxState, err error) {
 		var at, due, parked *time.Time
 		err = row.Scan(&o.Source, &at, &o.Pending.N, &o.Pending.AtLeast, &due, &o.Parked.N, &o.Parked.AtLeast, &parked,
-			&o.Problem, &o.CountError)
+			&o.Problem, &o.SecondReader, &o.CountError)
 		o.At = pg.OrZero(at)
 		o.OldestDue = pg.OrZero(due)
 		o.OldestParked = pg.OrZero(parked)

@@ -59,6 +59,20 @@ func (f finding) counts(n inbox.Count) finding {
 	return f
 }
 
+// needs says what the finding's steps need from a person.
+func (f finding) needs(need inbox.Need) finding {
+	f.Needs = need
+	return f
+}
+
+// addSteps adds the commands that may end a source's refusals.
+func (f finding) addSteps(source string, commands ...string) {
+	f.Commands = append(f.Commands, commands...)
+	if slices.Contains(commands, inbox.AddSecretCommand(source)) {
+		f.needs(inbox.NeedsSecret)
+	}
+}
+
 type object = map[string]any
 
 func ping(handler string) inbox.FindingAction {

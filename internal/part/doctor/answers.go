@@ -89,8 +89,8 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 	} else {
 		first = "inboxd sources get " + s.Name
 	}
-	if flags := remedies[r.Reason]; flags != "" {
-		first = "inboxd sources " + fmt.Sprintf(flags, s.Name)
+	if command := remedy(s.Name, r.Reason); command != "" {
+		first = command
 	}
 	if len(commands) == 0 {
 		commands = []string{first}
@@ -105,7 +105,7 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 	if !s.Enabled {
 		f.addActions(enable(s.Name))
 	} else {
-		f.Commands = commands
+		f.addSteps(s.Name, commands...)
 		if quarantined {
 			f.addActions(verifyAgain(s.Name, false))
 		}
@@ -143,8 +143,8 @@ func (v *verdict) unkept(s *inbox.Source, answers *tally.Answers) {
 		f.Cause = t.Reason
 		f.inShort(f.Problem)
 		f.needsResend = true
-		if flags := remedies[t.Reason]; flags != "" {
-			f.addCommand("inboxd sources " + fmt.Sprintf(flags, s.Name))
+		if command := remedy(s.Name, t.Reason); command != "" {
+			f.addSteps(s.Name, command)
 		}
 		if tally.KindOf(t.Reason, true) == tally.Unproven {
 			v.mayWaitForPerson(t.Last)
@@ -154,13 +154,20 @@ func (v *verdict) unkept(s *inbox.Source, answers *tally.Answers) {
 	}
 }
 
-// remedies has the command that usually fixes a reason for refusing requests. %s is the source's name.
-var remedies = map[string]string{
-	"signature_mismatch": "secrets add %s --secret-file -",
-	"unknown_key":        "secrets add %s --secret-file -",
-	"too_large":          "change %s --body-limit BYTES",
-	"rate_limited":       "change %s --rate-limit RATE",
-	tally.FurtherPath:    "change %s --keep-path",
+// remedy returns the command that usually fixes a reason for refusing requests, or "".
+func remedy(source, reason string) string {
+	change := "inboxd sources change " + source
+	switch reason {
+	case "signature_mismatch", "unknown_key":
+		return inbox.AddSecretCommand(source)
+	case "too_large":
+		return change + " --body-limit BYTES"
+	case "rate_limited":
+		return change + " --rate-limit RATE"
+	case tally.FurtherPath:
+		return change + " --keep-path"
+	}
+	return ""
 }
 
 func (v *verdict) unconfirmed(s *inbox.Source, quarantined inbox.ParkingPlace) {

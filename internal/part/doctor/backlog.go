@@ -16,7 +16,7 @@ func (v *verdict) backlog(s *inbox.Source, b *health.Backlog, countError string)
 	waits := formatCount(b.Waiting, "message waits", "messages wait") + " there."
 	switch v.Cause {
 	case health.Away:
-		if v.secondReader(s, b.Problem) {
+		if v.secondReader(s, b) {
 			return
 		}
 		if relaystate.IsRefusal(b.Problem) {

@@ -10,7 +10,6 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/health"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
-	"github.com/inboxd/inboxd/internal/part/queue"
 )
 
 // The longest sentences with which internal/feature/health begins a notice.
@@ -33,7 +32,7 @@ func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values
 func addRealTexts(r *rand.Rand, j *Judge) {
 	const brokerError = "dial tcp 192.0.2.7:5672: connect: connection refused"
 	failure := oneOf(r, "answered 503", "answered 429", "no answer within 30s", "dial 192.0.2.7:443: connection refused",
-		"answered 200 with an empty body; the provider expects success")
+		answeredEmpty)
 	reason := oneOf(r, "signature_mismatch", "no_signature", "too_large", "requirement_failed", "timestamp_too_old",
 		"malformed_body", "key_unavailable", "rate_limited")
 
@@ -46,9 +45,12 @@ func addRealTexts(r *rand.Rand, j *Judge) {
 	h.MessageTypes = rarely(r, []string{"*"})
 	h.Expression = rarely(r, "false")
 	v.Failures[0].Error = failure
-	v.Failures = append(v.Failures, inbox.LatestFailure{HandlerID: 1, Status: inbox.ManualRequired, Error: failure})
+	v.Failures[0].Cause = causes[failure]
+	v.Failures = append(v.Failures,
+		inbox.LatestFailure{HandlerID: 1, Status: inbox.ManualRequired, Error: failure, Cause: causes[failure]})
 	if breaker := v.Handlers[0].OpenBreaker; breaker != nil {
 		breaker.Reason = failure
+		breaker.Cause = causes[failure]
 	}
 	v.Counts.Rises = map[int64][]tally.Rise{1: {{Slots: 20, Obstacle: oneOf(r, "", tally.SlotsUnused, tally.SlowRequest)}}}
 	if skipped := v.Counts.Skipped[1]; skipped.Total > 0 {
@@ -130,7 +132,7 @@ func failingWith(failure string) repairCase {
 	return func(_ *inbox.Source, h *inbox.Handler, v *inbox.Vitals) {
 		h.CheckAnswer = true
 		v.Handlers = []inbox.HandlerStats{{HandlerID: 1, Backlog: map[inbox.Status]inbox.Count{inbox.Failed: {N: 9}}}}
-		v.Failures = []inbox.LatestFailure{{HandlerID: 1, Status: inbox.Failed, Error: failure}}
+		v.Failures = []inbox.LatestFailure{{HandlerID: 1, Status: inbox.Failed, Error: failure, Cause: causes[failure]}}
 	}
 }
 
@@ -147,9 +149,9 @@ func TestNoticesKeepTheirCaveats(t *testing.T) {
 	for says, change := range map[string]repairCase{
 		"Fix the handler first":        failingWith("answered 500"),
 		"a retry may repeat it":        failingWith("no answer within 30s"),
-		"may have done the work":       failingWith("answered 200 with an empty body; the provider expects success"),
+		"may have done the work":       failingWith(answeredEmpty),
 		"only if the load causes":      failingWith("answered 429"),
-		"until the message fits":       failingWith(queue.ErrRefused.Error()),
+		"until the message fits":       failingWith(tooLarge),
 		"only if the broker's have":    withQueueProblem("access refused"),
 		"enable it and move them back": withQueueProblem("messages were refused, and none has been stored since: too large"),
 		"Nobody gets its alerts": func(s *inbox.Source, h *inbox.Handler, v *inbox.Vitals) {
@@ -209,13 +211,9 @@ func TestCountAndCause(t *testing.T) {
 	t.Parallel()
 	for failure, want := range map[string]string{
 		"answered 503": "answered 503",
-		"answered 503; its Retry-After asks for 1h0m0s":     "answered 503",
-		"answered 500: no such customer: cus_1":             "answered 500",
-		"too old for another attempt; no answer within 30s": "no answer within 30s",
-		"dial 192.0.2.7:443: connection refused":            "connection refused",
-		"a firewall (Vercel) has answered 429 with a challenge, so the app didn't get the request; allow it": "a firewall " +
-			"(Vercel) has answered 429 with a challenge",
-		strings.Repeat("ä", 81): strings.Repeat("ä", 79) + "…",
+		"answered 503; its Retry-After asks for 10m0s": "answered 503",
+		"dial 192.0.2.7:443: connection refused":       "connection refused",
+		strings.Repeat("ä", 81):                        strings.Repeat("ä", 79) + "…",
 	} {
 		f := failingWith(failure).assessments()[1].Findings[0]
 		if f.Cause != want || f.Count.N != 9 {
@@ -229,5 +227,31 @@ func TestALongErrorIsCutInANotice(t *testing.T) {
 	a := failingWith("answered 500: " + strings.Repeat("word ", 200)).assessments()[1]
 	if n := len(strings.Fields(a.Trouble.Summary)); n > 50 || len(strings.Fields(a.Findings[0].Problem)) < 200 {
 		t.Errorf("the notice has %d words, and the problem is %q", n, a.Findings[0].Problem)
+	}
+}
+
+// The console offers a form for what a finding needs.
+func TestFindingsSayWhatTheyNeed(t *testing.T) {
+	t.Parallel()
+	needed := map[inbox.Need]bool{}
+	for seed := range uint64(2_000) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		j := randomJudge(r)
+		addRealTexts(r, j)
+
+		for _, a := range j.Assess(nil) {
+			for _, f := range a.Findings {
+				needed[f.Needs] = true
+				steps := strings.Join(f.Commands, "; ")
+				addsSecret := strings.Contains(steps, "sources secrets add")
+				createsHandler := strings.HasPrefix(steps, "inboxd handlers create")
+				if addsSecret != (f.Needs == inbox.NeedsSecret) || createsHandler != (f.Needs == inbox.NeedsHandler) {
+					t.Fatalf("%s needs %q, but its steps are %q", f.Kind, f.Needs, steps)
+				}
+			}
+		}
+	}
+	if !needed[inbox.NeedsSecret] || !needed[inbox.NeedsHandler] {
+		t.Errorf("the findings have needed only %v", needed)
 	}
 }

@@ -8,7 +8,33 @@ import (
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
-	"github.com/inboxd/inboxd/internal/part/queue"
+)
+
+// causes has what forward gives each error that the tests use. Other errors have no cause.
+var causes = map[string]inbox.FailureCause{
+	"no answer within 30s":   {Kind: inbox.FailureNoAnswer, Timeout: 30 * time.Second},
+	"no answer within 8m0s":  {Kind: inbox.FailureNoAnswer, Timeout: 8 * time.Minute},
+	"no answer within 10m0s": {Kind: inbox.FailureNoAnswer, Timeout: 10 * time.Minute},
+
+	"answered 429":            {Kind: inbox.FailureThrottled},
+	"answered 429: slow down": {Kind: inbox.FailureThrottled, Short: "answered 429"},
+
+	"answered 503; its Retry-After asks for 10m0s":             {Short: "answered 503", AskedWait: true},
+	"answered 429: busy; its Retry-After asks for over 1h0m0s": {Kind: inbox.FailureThrottled, AskedWait: true},
+
+	"dial 192.0.2.7:443: connection refused": {Short: "connection refused"},
+	tooLarge:                                 {Kind: inbox.FailureUnfit},
+
+	answeredOK:    {Kind: inbox.FailureUnclearAnswer, Short: "answered 200 with an unexpected body", Answer: 1},
+	answeredEmpty: {Kind: inbox.FailureUnclearAnswer, Short: "answered 200 with an unexpected body", Answer: 2},
+	answeredFail:  {Kind: inbox.FailureStatedAnswer},
+}
+
+const (
+	tooLarge      = "the queue refuses the message: it is too large"
+	answeredOK    = "answered 200 with the text ok; the provider expects success"
+	answeredEmpty = "answered 200 with an empty body; the provider expects success"
+	answeredFail  = "answered 200 with the text fail; the provider expects success"
 )
 
 // findingsAfter returns each kind of finding that quotes a handler's failure.
@@ -16,6 +42,8 @@ func findingsAfter(t *testing.T, timeout time.Duration, failure string) (found [
 	t.Helper()
 	type backlog = map[inbox.Status]inbox.Count
 	failed, works := backlog{inbox.Failed: {N: 2}}, inbox.Activity{At: ago(1), DoneAt: ago(1), Recent: "-+"}
+	cause := causes[failure]
+	breaker := &inbox.OpenBreaker{Reason: failure, Cause: cause}
 	for kind, state := range map[string]struct {
 		stats    inbox.HandlerStats
 		activity inbox.Activity
@@ -24,7 +52,7 @@ func findingsAfter(t *testing.T, timeout time.Duration, failure string) (found [
 		"deliveries_parked": {inbox.HandlerStats{Backlog: backlog{inbox.ManualRequired: {N: 1}}}, works},
 		"handler_behind":    {inbox.HandlerStats{Backlog: failed, OldestDue: ago(99)}, works},
 		"handler_failing":   {stats: inbox.HandlerStats{Backlog: failed}},
-		"breaker_open":      {stats: inbox.HandlerStats{Backlog: failed, OpenBreaker: &inbox.OpenBreaker{Reason: failure}}},
+		"breaker_open":      {stats: inbox.HandlerStats{Backlog: failed, OpenBreaker: breaker}},
 	} {
 		state.stats.HandlerID = 1
 		h := &inbox.Handler{ID: 1, Name: "app", Timeout: timeout, CheckAnswer: true}
@@ -32,8 +60,8 @@ func findingsAfter(t *testing.T, timeout time.Duration, failure string) (found [
 			At: now, Handlers: []inbox.HandlerStats{state.stats},
 			Activity: map[int64]inbox.Activity{1: state.activity},
 			Failures: []inbox.LatestFailure{
-				{HandlerID: 1, Status: inbox.Failed, Error: failure, Next: now.Add(time.Minute)},
-				{HandlerID: 1, Status: inbox.ManualRequired, Error: "too old for another attempt; " + failure},
+				{HandlerID: 1, Status: inbox.Failed, Error: failure, Cause: cause, Next: now.Add(time.Minute)},
+				{HandlerID: 1, Status: inbox.ManualRequired, Error: inbox.TooOld + failure, Cause: cause},
 			},
 		}}
 		f := judge.Assess(nil)[0].Findings[0]
@@ -63,7 +91,8 @@ func TestAdviceFitsTheFailure(t *testing.T) {
 		{"answered 429", usual, "inboxd handlers change app --rate-limit RATE", "you fix the handler"},
 		{"answered 429: slow down", usual, "--rate-limit", "raise its limit"},
 		{"answered 429", usual, "only certain messages", "--timeout"},
-		{queue.ErrRefused.Error() + ": it is too large", usual, "transform", "You can also retry"},
+		{tooLarge, usual, "transform", "You can also retry"},
+		{"no answer within 20s", 20 * time.Second, "", "done the work"}, // the words alone count for nothing
 		{"answered 500: the bank answered 429", usual, "", "--rate-limit"},
 	} {
 		for _, f := range findingsAfter(t, test.timeout, test.failure) {
@@ -79,8 +108,8 @@ func TestAnAskedWaitIsNamed(t *testing.T) {
 	t.Parallel()
 	const command = "inboxd replay --failed --handler app"
 	for failure, wait := range map[string]string{
-		"answered 503; its Retry-After asks for 10m0s; `" + command + "` sends now": "10m0s",
-		"answered 429: busy; its Retry-After asks for over 1h0m0s":                  "over 1h0m0s",
+		"answered 503; its Retry-After asks for 10m0s":             "10m0s",
+		"answered 429: busy; its Retry-After asks for over 1h0m0s": "over 1h0m0s",
 		"answered 503": "",
 	} {
 		for _, f := range findingsAfter(t, time.Minute, failure) {
@@ -132,7 +161,9 @@ func TestAdviceForABacklogWith429(t *testing.T) {
 		judge := Judge{Handlers: []*inbox.Handler{h}, Vitals: &inbox.Vitals{
 			At: now, Handlers: []inbox.HandlerStats{stats},
 			Activity: map[int64]inbox.Activity{1: {At: ago(1), DoneAt: ago(1), Recent: test.recent}},
-			Failures: []inbox.LatestFailure{{HandlerID: 1, Status: inbox.Failed, Error: "answered 429"}},
+			Failures: []inbox.LatestFailure{
+				{HandlerID: 1, Status: inbox.Failed, Error: "answered 429", Cause: causes["answered 429"]},
+			},
 		}}
 		f := judge.Assess(nil)[0].Findings[0]
 		advice := f.Effect + " " + strings.Join(f.Commands, "; ")

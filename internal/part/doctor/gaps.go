@@ -81,12 +81,12 @@ func (v *verdict) missingEvents(s *inbox.Source, g *inbox.GapState, sheets Advis
 		case g.RefusedFor == "signature_mismatch", g.RefusedFor == "unknown_key":
 			problem += ", so the source almost certainly has a wrong secret"
 			effect = "The refused requests are genuine"
-			commands = []string{"inboxd sources secrets add " + s.Name + " --secret-file -"}
+			commands = []string{inbox.AddSecretCommand(s.Name)}
 		default:
 			commands = []string{"inboxd quarantine list --source " + s.Name}
 		}
 		f := v.report(severityError, "gap_refused", problem, sentence(effect)+" After you fix the cause, verify them again.")
-		f.Commands = commands
+		f.addSteps(s.Name, commands...)
 		f.Cause = g.RefusedFor
 		f.counts(g.Refused).inShort(f.Problem, sentence(effect), "Fix the cause first.")
 		f.addActions(verifyAgain(s.Name, false))

@@ -19,7 +19,6 @@ const retryLate = 5 * time.Minute
 type handlerVitals struct {
 	health.HandlerFacts
 	failed, parked inbox.LatestFailure
-	errors         tally.Errors
 	blocked        int64       // ordering keys that a parked delivery blocks
 	limit          tally.Limit // zero unless a limit applies
 	rises          []tally.Rise
@@ -66,7 +65,6 @@ func (index handlerIndex) of(h *inbox.Handler) (m handlerVitals) {
 	m.Progress = counts.Progress[h.ID]
 	m.Types = counts.Types[h.ID]
 	m.OrderBreaks = counts.OrderBreaks[h.ID]
-	m.errors = counts.Errors[h.ID]
 	m.rises = counts.Rises[h.ID]
 	if limit := counts.Limits[h.ID]; h.PassRejected && limit.Fewest < h.Concurrency { // a report may predate a change
 		m.limit = limit
@@ -88,12 +86,13 @@ func (m *handlerVitals) unfinished() inbox.Count {
 	return b[inbox.Pending].Add(b[inbox.Processing]).Add(b[inbox.Failed]).Add(b[inbox.Waiting])
 }
 
-// lastError returns the error of a failed delivery, or else of a parked one, or else of an excused failure, or "".
-func (m *handlerVitals) lastError() string {
-	if m.Backlog[inbox.Failed].N > 0 {
-		return m.failed.Error
+// lastFailure returns that of a failed delivery, or else of a parked one, or else an excused failure. Its error is ""
+// if there is none.
+func (m *handlerVitals) lastFailure() inbox.LatestFailure {
+	if m.Backlog[inbox.Failed].N > 0 || m.parked.Error == "" {
+		return m.failed
 	}
-	return cmp.Or(m.parked.Error, m.failed.Error)
+	return m.parked
 }
 
 // onlyExcused reports whether all failures were excused, so that an operator has nothing to retry.
@@ -178,12 +177,13 @@ func (v *verdict) breakerOpen(h *inbox.Handler, m *handlerVitals) {
 		fmt.Sprintf("The handler %s is failing, and its breaker has been open since %s: %s",
 			h.Name, formatTime(m.OpenBreaker.OpenedAt), m.OpenBreaker.Reason),
 		"inboxd sends only occasional trial attempts. "+m.waiting()+v.askedWait(m))
-	f.Cause = causeOf(m.OpenBreaker.Reason)
+	failure := inbox.LatestFailure{Error: m.OpenBreaker.Reason, Cause: m.OpenBreaker.Cause, Answers: m.failed.Answers}
+	f.Cause = causeOf(failure)
 	f.inShort(because("The handler "+h.Name+" is failing", m.OpenBreaker.Reason), m.waiting())
-	if f.askAboutAnswers(h, m, m.OpenBreaker.Reason, m.errors.Failed) {
+	if f.askAboutAnswers(h, m, failure) {
 		return
 	}
-	if !f.adviseOnFailure(h, m.OpenBreaker.Reason) {
+	if !f.adviseOnFailure(h, failure.Cause) {
 		f.Effect += fixThenRetry
 		f.addCaveat(fixFirst)
 	}
@@ -212,12 +212,12 @@ func (m *handlerVitals) latestCause() string {
 	if m.failed.Error == "" {
 		return ""
 	}
-	return because("The latest failure was", causeOf(m.failed.Error))
+	return because("The latest failure was", causeOf(m.failed))
 }
 
 func (v *verdict) handlerSecret(h *inbox.Handler, effect string) {
-	enter := inbox.EnterSecretsCommand(inbox.KindHandler, h.Name, h.SecretFault)
-	if enter == "" {
+	missing := h.MissingSecrets()
+	if len(missing) == 0 {
 		f := v.report(severityError, "handler_secret", "The handler "+h.Name+" can't use its secrets: "+h.SecretFault,
 			effect+" If the encryption key is lost, create a new secret and give it to the handler.")
 		f.inShort(f.Problem, effect)
@@ -225,11 +225,11 @@ func (v *verdict) handlerSecret(h *inbox.Handler, effect string) {
 		f.addRiskyCommand(needsReader, "inboxd handlers secrets rotate "+h.Name+" --overlap 0s")
 		return
 	}
-	if h.Traits().SecretURL {
-		enter = strings.Replace(enter, "--to URL", "--to-file FILE", 1)
+	if at := slices.Index(missing, "url"); at >= 0 && h.Traits().SecretURL {
+		missing[at] = inbox.SecretURLField
 	}
 	v.report(severityError, "handler_secret", "The handler "+h.Name+" can't be used, because "+h.SecretFault, effect).
-		addCommand(enter)
+		addCommand(inbox.EnterSecretsCommand(inbox.KindHandler, h.Name, missing))
 }
 
 func (v *verdict) handlerNotPolled(h *inbox.Handler, m *handlerVitals) {
@@ -253,10 +253,10 @@ func (v *verdict) handlerBehind(h *inbox.Handler, m *handlerVitals) {
 		fmt.Sprintf("The handler %s is behind: a delivery has been due for %s", h.Name, rounded(v.now.Sub(m.OldestDue))),
 		m.waiting()+m.latestFailure(h))
 	f.inShort(f.Problem, m.waiting(), m.latestCause())
-	if m.failsOften() && f.askAboutAnswers(h, m, m.failed.Error, m.errors.Failed) {
+	if m.failsOften() && f.askAboutAnswers(h, m, m.failed) {
 		return
 	}
-	if m.failsOften() && f.adviseOnFailure(h, m.failed.Error) {
+	if m.failsOften() && f.adviseOnFailure(h, m.failed.Cause) {
 		f.Effect += " More requests at a time could overload the handler."
 		f.addPing(h)
 		return
@@ -325,9 +325,10 @@ func (v *verdict) tenantsWait(h *inbox.Handler, m *handlerVitals) {
 
 func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 	statement := "The handler " + h.Name + " is failing"
-	why := cmp.Or(m.lastError(), "its latest attempts have failed")
+	failure := m.lastFailure()
+	why := cmp.Or(failure.Error, "its latest attempts have failed")
 	f := v.report(severityError, "handler_failing", statement+": "+why, "")
-	f.Cause = causeOf(m.lastError())
+	f.Cause = causeOf(failure)
 	switch {
 	case v.Extent == health.NoneGetsThrough && !m.DoneAt.IsZero():
 		f.Effect = "No message has got through since " + formatTime(m.DoneAt) + "."
@@ -346,7 +347,6 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 	}
 
 	fix := fixThenRetry
-	failure := m.lastError()
 	if wait := v.askedWait(m); wait != "" {
 		f.addAdvice(m.waiting())
 		f.Effect += wait
@@ -356,16 +356,16 @@ func (v *verdict) handlerFailing(h *inbox.Handler, m *handlerVitals) {
 		f.Effect += " inboxd retries them with backoff."
 		fix = " After you fix the handler, you can retry them immediately."
 	}
-	if failure == "" && m.Retrying > 0 && !h.Pull {
+	if failure.Error == "" && m.Retrying > 0 && !h.Pull {
 		fix = " A retry is in flight. If attempts time out, each may repeat the app's work, so raise its timeout first." +
 			fix
 		f.addCaveat("If attempts time out, each may repeat the app's work.")
 	}
 	if m.Types.Throttled {
-		failure = tooManyRequests
+		failure.Cause = inbox.FailureCause{Kind: inbox.FailureThrottled}
 	}
-	asked := f.askAboutAnswers(h, m, failure, m.errors.Failed)
-	if !asked && !f.adviseOnFailure(h, failure) {
+	asked := !m.Types.Throttled && f.askAboutAnswers(h, m, failure)
+	if !asked && !f.adviseOnFailure(h, failure.Cause) {
 		f.Effect += fix
 		f.addCaveat(fixFirst)
 	}
@@ -403,12 +403,12 @@ func (v *verdict) deliveriesFailed(h *inbox.Handler, m *handlerVitals) {
 		effect += cmp.Or(v.askedWait(m), " inboxd will retry the failed deliveries by "+formatTime(m.failed.Next)+".")
 	}
 	f := v.report(severityWarning, kind, problem, effect).counts(failed)
-	f.Cause = causeOf(m.failed.Error)
+	f.Cause = causeOf(m.failed)
 	f.inShort(because(statement, m.failed.Error), "Nothing shows that it fails on other messages.")
-	if f.askAboutAnswers(h, m, m.failed.Error, m.errors.Failed) {
+	if f.askAboutAnswers(h, m, m.failed) {
 		return
 	}
-	if !f.adviseOnFailure(h, m.failed.Error) {
+	if !f.adviseOnFailure(h, m.failed.Cause) {
 		f.Effect += " You can also retry them now."
 	}
 	f.Effect += unwantedHint(m.Types)
@@ -433,12 +433,12 @@ func (v *verdict) deliveriesParked(h *inbox.Handler, m *handlerVitals) {
 
 	statement := formatCount(parked, "delivery is", "deliveries are") + " parked at the handler " + h.Name
 	f := v.report(severityError, "deliveries_parked", statement+": "+m.parked.Error, effect).counts(parked)
-	f.Cause = causeOf(m.parked.Error)
+	f.Cause = causeOf(m.parked)
 	f.inShort(because(statement, m.parked.Error))
-	if f.askAboutAnswers(h, m, m.parked.Error, m.errors.Parked) {
+	if f.askAboutAnswers(h, m, m.parked) {
 		return
 	}
-	if !f.adviseOnFailure(h, m.parked.Error) && v.State != inbox.HealthFailing {
+	if !f.adviseOnFailure(h, m.parked.Cause) && v.State != inbox.HealthFailing {
 		f.addCaveat("They wait until you fix the cause and retry them.")
 	}
 	f.addRetry(h)

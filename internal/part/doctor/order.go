@@ -107,6 +107,7 @@ func (f finding) offerDismissal(h *inbox.Handler, last time.Time) {
 // adviseOnLongKey adds the steps for a late message whose key the usual repair can't restore. The key comes from a
 // payload, so the finding doesn't quote it.
 func (f finding) adviseOnLongKey(h *inbox.Handler, b *tally.OrderBreaks) {
+	f.needs(inbox.NeedsLookup)
 	message := inbox.FormatMessage(b.TooLong)
 	if b.TooLongIsFetched { // a replay of its key would send it after the newer messages again
 		f.Effect += " The key of the fetched message " + message + " has too many newer messages for a repair. " +

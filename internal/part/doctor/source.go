@@ -122,7 +122,9 @@ func (j *Judge) sourceFacts(s *inbox.Source, m *sourceVitals) health.SourceFacts
 		facts.Backlog = health.Backlog{Problem: q.Problem, Waiting: inbox.Count{N: q.Lag}, Oldest: q.Oldest, CountedAt: q.At}
 	} else {
 		o := &m.outbox
-		facts.Backlog = health.Backlog{Problem: o.Problem, Waiting: o.Pending, Oldest: o.OldestDue, CountedAt: o.At}
+		facts.Backlog = health.Backlog{
+			Problem: o.Problem, SecondReader: o.SecondReader, Waiting: o.Pending, Oldest: o.OldestDue, CountedAt: o.At,
+		}
 	}
 	return facts
 }
@@ -157,7 +159,7 @@ func effectOn(s *inbox.Source, onRequests string) string {
 func (v *verdict) sourceSecret(s *inbox.Source) {
 	about := "The source " + s.Name + " "
 	effect := effectOn(s, "Requests to the source get 503.")
-	if enter := inbox.EnterSecretsCommand(inbox.KindSource, s.Name, s.SecretFault); enter != "" {
+	if enter := inbox.EnterSecretsCommand(inbox.KindSource, s.Name, s.MissingSecrets()); enter != "" {
 		v.report(severityError, "source_secret", about+"can't be used, because "+s.SecretFault, effect).addCommand(enter)
 		return
 	}
@@ -220,7 +222,7 @@ func (j *Judge) sourceAdvice(v *verdict, s *inbox.Source, m *sourceVitals) {
 	j.sharedOrder(v, s)
 	if !slices.ContainsFunc(j.Handlers, func(h *inbox.Handler) bool { return h.SubscribesTo(s.Name) }) {
 		v.advise(severityNote, "source_without_handler", "The source "+s.Name+" has no handler that subscribes to it",
-			"Its messages are stored but not delivered.").addCommand(createHandler(s.Name))
+			"Its messages are stored but not delivered.").addCommand(createHandler(s.Name)).needs(inbox.NeedsHandler)
 	}
 }
 

@@ -1,52 +1,44 @@
 package doctor
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-var (
-	// wrongBody matches the error of a 200 that lacked the answer which its provider requires.
-	wrongBody = regexp.MustCompile(`^(?:` + tooOld + `)?answered 200 with (.+?); the provider expects (.+)`)
-	// failureWord matches the description of a body that says by itself that the app has failed.
-	failureWord = regexp.MustCompile(`(?i)fail|\b(err|false|fatal|exception|invalid|reject|retry|unsuccess)`)
-)
-
 // isUnclear reports whether a failure is a 200 whose body is neither the provider's success nor a stated failure.
-func isUnclear(failure string) bool {
-	parts := wrongBody.FindStringSubmatch(failure)
-	return parts != nil && !failureWord.MatchString(parts[1]) && !strings.HasPrefix(parts[2], "an answer without that")
+func isUnclear(c inbox.FailureCause) bool { return c.Kind == inbox.FailureUnclearAnswer }
+
+func isWrongAnswer(c inbox.FailureCause) bool {
+	return isUnclear(c) || c.Kind == inbox.FailureStatedAnswer
 }
 
 // mayReportFailures reports whether an app has stated a failure with 200, or has given different answers. One of those
 // may then mean a failure, in any language.
-func mayReportFailures(failures []string) bool {
-	answers := map[string]bool{}
-	for _, failure := range failures {
-		if isUnclear(failure) {
-			answers[wrongBody.FindStringSubmatch(failure)[1]] = true
-		} else if failure != "" {
-			return true
-		}
-	}
-	return len(answers) > 1
+func mayReportFailures(answers []inbox.FailureCause) bool {
+	return slices.ContainsFunc(answers, func(c inbox.FailureCause) bool {
+		return !isUnclear(c) || c.Answer != answers[0].Answer
+	})
 }
 
 // askAboutAnswers advises on a handler that mostly fails because of its answers' bodies, and reports whether it did.
-// quoted is the failure that the finding shows, and sample has the errors of the other deliveries that it is about.
+// quoted is the failure that the finding shows, if it has an error.
 //
 // Only the operator can know whether the app has done its work. Each case has a command that does harm in the other,
 // so neither is among the finding's steps, which people and the console run as they come.
-func (f finding) askAboutAnswers(h *inbox.Handler, m *handlerVitals, quoted string, sample []string) bool {
-	if quoted != "" {
-		sample = append(slices.Clip(sample), quoted)
+func (f finding) askAboutAnswers(h *inbox.Handler, m *handlerVitals, quoted inbox.LatestFailure) bool {
+	sample := quoted.Answers
+	if quoted.Error != "" {
+		if !isWrongAnswer(quoted.Cause) {
+			return false
+		}
+		sample = append(slices.Clip(sample), quoted.Cause)
 	}
-	if (quoted != "" && !wrongBody.MatchString(quoted)) || !slices.ContainsFunc(sample, isUnclear) {
+	if !slices.ContainsFunc(sample, isUnclear) {
 		return false
 	}
+
 	failures := "--handler " + h.Name + " --last-response-status 200"
 	f.Effect = strings.TrimSpace(f.Effect + " What does the app mean by its answer? Only the body has made the attempts " +
 		"with the status 200 fail, so look in the app whether it has handled those events. If it has failed, fix it " +
@@ -56,7 +48,7 @@ func (f finding) askAboutAnswers(h *inbox.Handler, m *handlerVitals, quoted stri
 	const markDone = "mark the events that it has handled as delivered."
 	done := "inboxd deliveries done " + failures
 	switch {
-	case mayReportFailures(slices.Concat(sample, m.errors.Failed, m.errors.Parked)):
+	case mayReportFailures(slices.Concat(sample, m.failed.Answers, m.parked.Answers)):
 		f.Effect += " Some of its answers with 200 may be real failures, so make it answer a success as the " +
 			"provider expects. Mark each event that it has handled as delivered, one by one."
 		done = "inboxd deliveries done ID"

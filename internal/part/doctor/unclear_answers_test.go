@@ -7,14 +7,9 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
 const turnOff = "inboxd handlers change app --check-answer=false"
-
-func answeredWith(body string) string {
-	return "answered 200 with " + body + "; the provider expects the text success"
-}
 
 func stepsOf(f inbox.Finding) string {
 	steps := strings.Join(f.Commands, "; ")
@@ -29,8 +24,8 @@ func adviceOf(f inbox.Finding) string { return fmt.Sprint(f.Effect, f.OtherComma
 
 func TestUnclearAnswer(t *testing.T) {
 	t.Parallel()
-	for _, body := range []string{"the text ok", "an empty body", "12 bytes of other text", "JSON whose code is 200"} {
-		for _, f := range findingsAfter(t, time.Minute, answeredWith(body)) {
+	for _, body := range []string{answeredOK, answeredEmpty} {
+		for _, f := range findingsAfter(t, time.Minute, body) {
 			for _, want := range []string{"What does the app mean", "replay --failed --handler app", turnOff, "be lost"} {
 				if !strings.Contains(adviceOf(f), want) {
 					t.Errorf("after %s, %s says %q, want %q", body, f.Kind, adviceOf(f), want)
@@ -46,11 +41,7 @@ func TestUnclearAnswer(t *testing.T) {
 func TestStatedFailureKeepsTheCheck(t *testing.T) {
 	t.Parallel()
 	for _, failure := range []string{
-		answeredWith("the text fail"), answeredWith(`the text "FAILURE"`), answeredWith("20 bytes that begin with error"),
-		answeredWith("the text verify_fail"), answeredWith("6 bytes of other text, with a word for failure"),
-		answeredWith("the result false"), answeredWith("XML whose Head is ERR"),
-		"answered 200 with a body in which {trim:body} is no; the provider expects an answer without that",
-		"answered 200 with an inbox-result other than done, retry and permanent",
+		answeredFail, "answered 200 with an inbox-result other than done, retry and permanent",
 	} {
 		usual := findingsAfter(t, time.Minute, "answered 500")
 		for _, f := range findingsAfter(t, time.Minute, failure) {
@@ -66,29 +57,30 @@ func TestStatedFailureKeepsTheCheck(t *testing.T) {
 
 func TestUnclearAnswerBesideOthers(t *testing.T) {
 	t.Parallel()
-	ok := answeredWith("the text ok")
-	fail := answeredWith("the text fail")
-	other := answeredWith("6 bytes of other text")
+	ok, other, fail := causes[answeredOK], causes[answeredEmpty], causes[answeredFail]
+	type answers = []inbox.FailureCause
 	for name, c := range map[string]struct {
-		quoted     string
-		errors     tally.Errors
-		unchecked  bool
-		says, omit string
+		quoted         string
+		failed, parked answers
+		unchecked      bool
+		says, omit     string
 	}{
-		"another status":       {"answered 500", tally.Errors{Failed: []string{ok, ""}}, false, "you fix", "--check-answer"},
-		"a rare other status":  {ok, tally.Errors{Failed: []string{ok, ""}}, false, turnOff, "you fix the handler"},
-		"two answers":          {ok, tally.Errors{Failed: []string{ok, other}}, false, "done ID", "--check-answer"},
-		"an older cause":       {ok, tally.Errors{Failed: []string{ok}, Parked: []string{""}}, false, turnOff, "you fix"},
-		"a failure too":        {ok, tally.Errors{Failed: []string{ok, fail}}, false, "done ID", "--check-answer"},
-		"the failure is shown": {fail, tally.Errors{Failed: []string{ok, fail}}, false, "done ID", "--check-answer"},
-		"a parked failure":     {ok, tally.Errors{Parked: []string{tooOld + fail}}, false, "done ID", "--check-answer"},
-		"the check is off":     {ok, tally.Errors{}, true, "deliveries done --handler app", "--check-answer"},
+		"another status":       {"answered 500", answers{ok}, nil, false, "you fix", "--check-answer"},
+		"one answer":           {answeredOK, answers{ok}, answers{ok}, false, turnOff, "you fix"},
+		"two answers":          {answeredOK, answers{ok, other}, nil, false, "done ID", "--check-answer"},
+		"an unknown answer":    {answeredOK, answers{ok, {}}, nil, false, "done ID", "--check-answer"},
+		"a failure too":        {answeredOK, answers{ok, fail}, nil, false, "done ID", "--check-answer"},
+		"the failure is shown": {answeredFail, answers{ok, fail}, nil, false, "done ID", "--check-answer"},
+		"a parked failure":     {answeredOK, nil, answers{fail}, false, "done ID", "--check-answer"},
+		"the check is off":     {answeredOK, nil, nil, true, "deliveries done --handler app", "--check-answer"},
 	} {
 		stats := inbox.HandlerStats{HandlerID: 1, Backlog: map[inbox.Status]inbox.Count{inbox.Failed: {N: 2}}}
 		judge := Judge{Handlers: []*inbox.Handler{{ID: 1, Name: "app", CheckAnswer: !c.unchecked}}, Vitals: &inbox.Vitals{
 			At: now, Handlers: []inbox.HandlerStats{stats},
-			Failures: []inbox.LatestFailure{{HandlerID: 1, Status: inbox.Failed, Error: c.quoted}},
-			Counts:   tally.Counts{Errors: map[int64]tally.Errors{1: c.errors}},
+			Failures: []inbox.LatestFailure{
+				{HandlerID: 1, Status: inbox.Failed, Error: c.quoted, Cause: causes[c.quoted], Answers: c.failed},
+				{HandlerID: 1, Status: inbox.ManualRequired, Answers: c.parked},
+			},
 		}}
 		f := judge.Assess(nil)[0].Findings[0]
 		if advice := adviceOf(f); !strings.Contains(advice, c.says) || strings.Contains(advice, c.omit) {

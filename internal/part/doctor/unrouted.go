@@ -65,6 +65,7 @@ func (v *verdict) unroutedStill(s *inbox.Source, types []inbox.UnroutedType, han
 	name := v.nameFiltering(filtering)
 	command := createHandler(s.Name)
 	commandRisk := safe
+	f.needs(inbox.NeedsHandler)
 	switch {
 	case len(filtering) == 0:
 		f.Effect = "No handler subscribes to these messages. " +
@@ -79,6 +80,7 @@ func (v *verdict) unroutedStill(s *inbox.Source, types []inbox.UnroutedType, han
 		command = "inboxd handlers change " + name + " --expression EXPRESSION"
 		f.inShort(f.Problem, "A handler's expression has left them out. Correct it and replay them, or ignore these types.")
 		commandRisk = needsReader // the source's team may not see that handler
+		f.Needs = ""
 	}
 	f.addRiskyCommand(commandRisk, command).addCommand(deliverUnrouted(s.Name).Command).orIgnore(s, types)
 }

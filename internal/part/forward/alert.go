@@ -244,8 +244,7 @@ func (a *alertAttempt) post(ctx, limited context.Context, body []byte) error {
 
 func (a *alertAttempt) refused(answer alert.Answer) {
 	r := &a.result
-	r.Class = inbox.ClassStatus
-	r.Error = "answered " + strconv.Itoa(answer.Status)
+	judgeStatus(answer.Status, r)
 	if answer.Advice != "" {
 		r.Error += ": " + answer.Advice
 	}

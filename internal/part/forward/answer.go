@@ -66,6 +66,7 @@ func (t *httpTarget) judge(
 	}
 	if asked > 0 {
 		r.Error += askedWait(h, asked)
+		r.Cause.AskedWait = true
 	}
 
 	if newToken {
@@ -80,11 +81,20 @@ func accepts(resp *http.Response) bool {
 	return resultHeader == "done" || (resultHeader == "" && resp.StatusCode/100 == 2)
 }
 
+// judgeStatus fills in r for a response whose status is a failure.
+func judgeStatus(status int, r *inbox.Result) {
+	r.Class = inbox.ClassStatus
+	r.Error = "answered " + strconv.Itoa(status)
+	r.Cause = inbox.FailureCause{Short: r.Error}
+	if status == http.StatusTooManyRequests {
+		r.Cause.Kind = inbox.FailureThrottled
+	}
+}
+
 // judgeFailure fills in r for a response that is not a success. It returns the wait that a Retry-After asks for, or 0
 // if that header doesn't count.
 func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox.Result) (asked time.Duration) {
-	r.Class = inbox.ClassStatus
-	r.Error = "answered " + strconv.Itoa(resp.StatusCode)
+	judgeStatus(resp.StatusCode, r)
 
 	switch resultHeader := resp.Header.Get("Inbox-Result"); resultHeader {
 	case "":
@@ -94,10 +104,12 @@ func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox
 	case "retry":
 		r.Class = inbox.ClassResult
 		r.Error += ", inbox-result " + resultHeader
+		r.Cause.Short = r.Error
 		return 0
 	default: // retry, so that a typo in the header doesn't lose the message
 		r.Class = inbox.ClassResult
 		r.Error += " with an inbox-result other than done, retry and permanent"
+		r.Cause.Short = r.Error
 		return 0
 	}
 
@@ -120,8 +132,7 @@ func judgeFailure(h *inbox.Handler, resp *http.Response, now time.Time, r *inbox
 	return asked
 }
 
-// askedWait returns the end of the error after a Retry-After. The package doctor recognizes this text, and adds the
-// step that doesn't wait.
+// askedWait returns the end of the error after a Retry-After.
 func askedWait(h *inbox.Handler, asked time.Duration) string {
 	wait := max(asked.Round(time.Second), time.Second).String()
 	if asked > h.Backoff.Cap {

@@ -7,6 +7,7 @@ import (
 	"compress/zlib"
 	"context"
 	"errors"
+	"hash/crc32"
 	"io"
 	"net/http"
 	"slices"
@@ -217,7 +218,8 @@ func withoutByteOrderMarks(text []byte) []byte {
 
 // judgeWrongAnswer fills in r for a 200 that asks the provider for a resend. It counts as a 500 does.
 func judgeWrongAnswer(h *inbox.Handler, wrong *providers.WrongAnswer, mask func([]byte) []byte, r *inbox.Result) {
-	text := "answered 200 with " + string(mask([]byte(wrong.Got)))
+	got := mask([]byte(wrong.Got))
+	text := "answered 200 with " + string(got)
 	if wrong.Expected == "" {
 		text += "; the provider expects an answer without that"
 	} else {
@@ -226,6 +228,12 @@ func judgeWrongAnswer(h *inbox.Handler, wrong *providers.WrongAnswer, mask func(
 
 	r.Class = inbox.ClassStatus
 	r.Error = inbox.ErrorText(text)
+	r.Cause = inbox.FailureCause{
+		Kind: inbox.FailureUnclearAnswer, Short: "answered 200 with an unexpected body", Answer: crc32.ChecksumIEEE(got),
+	}
+	if wrong.Stated {
+		r.Cause = inbox.FailureCause{Kind: inbox.FailureStatedAnswer, Short: "answered 200 with a failure"}
+	}
 	if slices.Contains(h.PermanentStatuses, http.StatusInternalServerError) {
 		r.Verdict = inbox.VerdictPermanent
 	}

@@ -47,26 +47,44 @@ func (x *progress) failed(ctx, limited context.Context, err error, timeout time.
 		r.Verdict = inbox.VerdictRelease
 	case ctx.Err() != nil:
 		r.Class = inbox.ClassConnection
-		r.Error = "stopped while waiting for the answer; the handler may have received the message"
+		r.Cause.Short = "stopped while waiting for the answer"
+		r.Error = r.Cause.Short + "; the handler may have received the message"
 	case errors.Is(context.Cause(limited), errTimeout):
 		r.Class = inbox.ClassTimeout
-		r.Error = fmt.Sprintf("no answer within %v", timeout)
-		if !x.connected.Load() {
-			r.Error = fmt.Sprintf("no connection within %v", timeout)
+		r.Error = fmt.Sprintf("no connection within %v", timeout)
+		if x.connected.Load() {
+			r.Error = fmt.Sprintf("no answer within %v", timeout)
+			r.Cause = inbox.FailureCause{Kind: inbox.FailureNoAnswer, Timeout: timeout}
 		}
+		r.Cause.Short = r.Error
 	default:
-		var text string
-		r.Class, text = x.explain(err)
-		r.Error = inbox.ErrorText(text)
+		x.explain(err).fill(r)
 	}
+}
+
+// explanation describes an error for the operator.
+type explanation struct {
+	class inbox.Class
+	text  string
+	short string // the text without addresses and advice; "" if it has none
+}
+
+func (e explanation) fill(r *inbox.Result) {
+	r.Class = e.class
+	r.Error = inbox.ErrorText(e.text)
+	r.Cause = inbox.FailureCause{Short: e.short}
+}
+
+func connectionFailure(text string) explanation {
+	return explanation{class: inbox.ClassConnection, text: text}
 }
 
 // explain classifies and describes the error of a request that got no valid response. It builds the text only from
 // parts that are known to be safe. An error from net/http may quote what the server sent, which may contain the URL or
 // the payload.
-func (x *progress) explain(err error) (inbox.Class, string) {
-	if class, text, ok := explainDial(err); ok {
-		return class, text
+func (x *progress) explain(err error) explanation {
+	if known, ok := explainDial(err); ok {
+		return known
 	}
 
 	if failed := x.handshake.Load(); failed != nil {
@@ -80,50 +98,51 @@ func (x *progress) explain(err error) (inbox.Class, string) {
 		}
 
 		if !network && !errors.Is(*failed, io.EOF) && !errors.Is(*failed, io.ErrUnexpectedEOF) {
-			return inbox.ClassTLS, (*failed).Error()
+			return explanation{class: inbox.ClassTLS, text: (*failed).Error(), short: innermost(*failed).Error()}
 		}
-		return inbox.ClassConnection, "the connection broke during the TLS handshake"
+		return connectionFailure("the connection broke during the TLS handshake")
 	}
 
-	if class, text, ok := explainNetwork(err); ok {
-		return class, text
+	if known, ok := explainNetwork(err); ok {
+		return known
 	}
 	switch {
 	case !x.connected.Load():
-		return inbox.ClassConnection, "no connection"
+		return connectionFailure("no connection")
 	case x.answered.Load():
-		return inbox.ClassConnection, "the answer was incomplete or not valid HTTP"
+		return connectionFailure("the answer was incomplete or not valid HTTP")
 	}
-	return inbox.ClassConnection, "the connection was closed before an answer"
+	return connectionFailure("the connection was closed before an answer")
 }
 
 // explainDial describes an error from the egress policy or the proxy. It reports false for any other error.
-func explainDial(err error) (inbox.Class, string, bool) {
+func explainDial(err error) (explanation, bool) {
 	if denied, ok := errors.AsType[*egress.DeniedError](err); ok {
-		return inbox.ClassRefused, denied.Error(), true
+		return explanation{class: inbox.ClassRefused, text: denied.Error()}, true
 	}
 	if proxy, ok := errors.AsType[*egress.ProxyError](err); ok {
-		return inbox.ClassConnection, proxy.Error(), true
+		return connectionFailure(proxy.Error()), true
 	}
-	return "", "", false
+	return explanation{}, false
 }
 
 // explainNetwork describes a dial, DNS or socket error. It reports false for any other error.
-func explainNetwork(err error) (inbox.Class, string, bool) {
-	if class, text, ok := explainDial(err); ok {
-		return class, text, true
+func explainNetwork(err error) (explanation, bool) {
+	if known, ok := explainDial(err); ok {
+		return known, true
 	}
 	if dns, ok := errors.AsType[*net.DNSError](err); ok {
-		return inbox.ClassConnection, "lookup " + dns.Name + ": " + dns.Err, true
+		return explanation{class: inbox.ClassConnection, text: "lookup " + dns.Name + ": " + dns.Err, short: dns.Err}, true
 	}
 	if op, ok := errors.AsType[*net.OpError](err); ok {
 		text := op.Op
 		if op.Addr != nil {
 			text += " " + op.Addr.String()
 		}
-		return inbox.ClassConnection, text + ": " + innermost(op).Error(), true
+		short := innermost(op).Error()
+		return explanation{class: inbox.ClassConnection, text: text + ": " + short, short: short}, true
 	}
-	return "", "", false
+	return explanation{}, false
 }
 
 // innermost returns the last error in a chain of wrapped errors.

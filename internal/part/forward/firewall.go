@@ -36,6 +36,7 @@ func challenger(resp *http.Response) string {
 func judgeChallenge(firewall string, status int, r *inbox.Result) {
 	r.Class = inbox.ClassConnection
 	r.ResponseStatus = status
-	r.Error = fmt.Sprintf("a firewall (%s) has answered %d with a challenge, so the app didn't get the request; allow "+
-		"inboxd's address at the firewall, or give the handler a URL behind it", firewall, status)
+	r.Cause = inbox.FailureCause{Short: fmt.Sprintf("a firewall (%s) has answered %d with a challenge", firewall, status)}
+	r.Error = r.Cause.Short + ", so the app didn't get the request; allow inboxd's address at the firewall, or give " +
+		"the handler a URL behind it"
 }

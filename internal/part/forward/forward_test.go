@@ -598,8 +598,18 @@ func TestTheErrorNamesRetryAfter(t *testing.T) {
 		t.Cleanup(srv.Close)
 		h := handlerAt(srv.URL)
 		h.Name = "shop"
-		if r := forward(t, h); r.Error != test.want {
+		r := forward(t, h)
+		if r.Error != test.want {
 			t.Errorf("%s: error = %q, want %q", name, r.Error, test.want)
+		}
+
+		want := inbox.FailureCause{Short: fmt.Sprint("answered ", test.status)}
+		want.AskedWait = strings.Contains(test.want, "asks")
+		if test.status == http.StatusTooManyRequests {
+			want.Kind = inbox.FailureThrottled
+		}
+		if r.Cause != want {
+			t.Errorf("%s: cause = %+v, want %+v", name, r.Cause, want)
 		}
 	}
 }

@@ -228,7 +228,8 @@ func (t *httpTarget) exchange(
 		upload.await(limited, h.Timeout-time.Since(started), resp.ProtoMajor == 2)
 		if ctx.Err() != nil && !upload.complete() { // the handler may still be reading, and would lose the message
 			r.Class = inbox.ClassConnection
-			r.Error = "stopped while sending the body; the handler had already answered"
+			r.Cause.Short = "stopped while sending the body"
+			r.Error = r.Cause.Short + "; the handler had already answered"
 			return
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -289,6 +290,9 @@ func failedWrite(ctx context.Context, r inbox.Result, err error) inbox.Result {
 	r.Verdict = inbox.VerdictRetry
 	r.Class = inbox.ClassConnection
 	r.Error = inbox.ErrorText(err.Error())
+	if errno, ok := errors.AsType[syscall.Errno](err); ok {
+		r.Cause.Short = errno.Error()
+	}
 
 	switch {
 	case errors.Is(err, queue.ErrNotSent):
@@ -296,6 +300,7 @@ func failedWrite(ctx context.Context, r inbox.Result, err error) inbox.Result {
 	case errors.Is(err, queue.ErrRefused):
 		r.Verdict = inbox.VerdictPermanent
 		r.Class = inbox.ClassRequest
+		r.Cause = inbox.FailureCause{Kind: inbox.FailureUnfit, Short: queue.ErrRefused.Error()}
 	case errors.Is(err, queue.ErrUnroutable):
 		r.Class = inbox.ClassUnroutable
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):

@@ -57,7 +57,7 @@ func (q *queueTokens) get(ctx context.Context) (string, error) {
 	case ctx.Err() != nil:
 		return "", err
 	default:
-		_, text := q.source.explain(err)
+		text := q.source.explain(err).text
 		return "", errors.New(text)
 	}
 	return q.token, nil

@@ -229,15 +229,13 @@ func (t *tokenSource) failed(ctx context.Context, err error, timeout time.Durati
 		r.Class = inbox.ClassToken
 		r.Error = fmt.Sprintf("no token from %s within %v", t.host, timeout)
 	default:
-		var text string
-		r.Class, text = t.explain(err)
-		r.Error = inbox.ErrorText(text)
+		t.explain(err).fill(r)
 	}
 }
 
 // explain describes why no token was obtained. Of the endpoint's response it includes only the status, the error code
 // and the redirect target, because the rest may contain secrets.
-func (t *tokenSource) explain(err error) (inbox.Class, string) {
+func (t *tokenSource) explain(err error) explanation {
 	class, text := inbox.ClassToken, "the answer can't be used"
 	var timeout net.Error
 	if answer, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
@@ -256,14 +254,15 @@ func (t *tokenSource) explain(err error) (inbox.Class, string) {
 		}
 	} else if wrong, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		text = wrong.Error()
-	} else if c, known, ok := explainNetwork(err); ok {
-		text = known
-		if c == inbox.ClassRefused {
-			class = c
+	} else if known, ok := explainNetwork(err); ok {
+		text = known.text
+		if known.class == inbox.ClassRefused {
+			class = known.class
 		}
 	} else if (errors.As(err, &timeout) && timeout.Timeout()) || errors.Is(err, context.DeadlineExceeded) {
 		text = fmt.Sprintf("no answer within %v", tokenTimeout)
 	}
 
-	return class, "no token from " + t.host + ": " + text
+	short := "no token from " + t.host
+	return explanation{class: class, text: short + ": " + text, short: short}
 }

@@ -15,18 +15,21 @@ import (
 
 const (
 	readBreakers = `
-SELECT b.handler_id, h.name, min(b.opened_at), min(b.reason)
+SELECT b.handler_id, h.name, min(b.opened_at), min(b.reason),
+       (array_agg(coalesce(b.cause, '{}') ORDER BY b.reason))[1]
 FROM breaker AS b JOIN handler AS h ON h.id = b.handler_id AND h.deleted_at IS NULL
 GROUP BY b.handler_id, h.name`
 
 	// openBreakers stores an instance's open breakers and returns those that stay open. If a breaker was reported before
 	// and its row is gone, another instance has closed it for all.
 	openBreakers = `
-INSERT INTO breaker (handler_id, owner, opened_at, seen_at, reason)
-SELECT handler_id, @owner, now(), now(), reason
-FROM unnest(@handlers::bigint[], @reasons::text[], @told::boolean[]) AS o (handler_id, reason, told)
+INSERT INTO breaker (handler_id, owner, opened_at, seen_at, reason, cause)
+SELECT handler_id, @owner, now(), now(), reason, nullif(cause, '')::jsonb
+FROM unnest(@handlers::bigint[], @reasons::text[], @causes::text[], @told::boolean[])
+     AS o (handler_id, reason, cause, told)
 WHERE NOT told OR EXISTS (SELECT FROM breaker AS b WHERE (b.handler_id, b.owner) = (o.handler_id, @owner))
-ON CONFLICT (handler_id, owner) DO UPDATE SET seen_at = excluded.seen_at, reason = excluded.reason
+ON CONFLICT (handler_id, owner) DO UPDATE
+SET seen_at = excluded.seen_at, reason = excluded.reason, cause = excluded.cause
 RETURNING handler_id`
 
 	// closeBreakers closes, on all instances, the breakers that this instance has closed. It also deletes expired
@@ -59,7 +62,7 @@ func breakersOf(ctx context.Context, q interface {
 ) (map[int64]handlerBreaker, error) {
 	rows, _ := q.Query(ctx, readBreakers)
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (b handlerBreaker, err error) {
-		err = row.Scan(&b.HandlerID, &b.handler, &b.OpenedAt, &b.Reason)
+		err = row.Scan(&b.HandlerID, &b.handler, &b.OpenedAt, &b.Reason, &b.Cause)
 		return b, err
 	})
 	breakers := make(map[int64]handlerBreaker, len(list))
@@ -101,6 +104,7 @@ func (db *DB) reportBreakers(
 	rows, _ := tx.Query(ctx, openBreakers, pgx.StrictNamedArgs{
 		"owner": owner, "handlers": handlers,
 		"reasons": pg.Column(open, func(b *inbox.OpenBreaker) string { return inbox.ErrorText(b.Reason) }),
+		"causes":  pg.Column(open, func(b *inbox.OpenBreaker) string { return b.Cause.Encode() }),
 		"told":    pg.Column(open, func(b *inbox.OpenBreaker) bool { return b.Told }),
 	})
 	stay, err := pgx.CollectRows(rows, pgx.RowTo[int64])

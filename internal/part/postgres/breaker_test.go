@@ -142,3 +142,22 @@ func TestHasten(t *testing.T) {
 	}
 	f.CheckClean(t)
 }
+
+func TestABreakerKeepsTheCauseOfItsReason(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	throttled := inbox.FailureCause{Kind: inbox.FailureThrottled, Short: "answered 429"}
+	for _, want := range []inbox.FailureCause{throttled, {}} {
+		open := []inbox.OpenBreaker{{HandlerID: f.HandlerID, Reason: "it has failed", Cause: want}}
+		if _, err := f.ReportBreakers(t.Context(), "a", open); err != nil {
+			t.Fatal(err)
+		}
+		v, err := f.Vitals(t.Context(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := v.Handlers[0].OpenBreaker.Cause; got != want {
+			t.Errorf("the cause is %+v, want %+v", got, want)
+		}
+	}
+}

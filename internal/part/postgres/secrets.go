@@ -202,7 +202,8 @@ func (db *DB) sealFault(sealed string) string {
 // ResolveSource returns a copy of the source with its references resolved, ready to be used.
 func (db *DB) ResolveSource(s *inbox.Source) *inbox.Source {
 	resolved := *s
-	resolved.SecretFault = inbox.MissingSecretsFault(s.MissingSecrets())
+	resolved.NotEntered = s.MissingSecrets()
+	resolved.SecretFault = inbox.MissingSecretsFault(resolved.NotEntered)
 	resolved.Secrets = nil
 	if resolved.SecretFault == "" {
 		resolved.Secrets, resolved.SecretFault = db.resolve(s.Secrets)
@@ -224,7 +225,8 @@ func (db *DB) ResolveSource(s *inbox.Source) *inbox.Source {
 // ResolveHandler is like ResolveSource, for a handler.
 func (db *DB) ResolveHandler(h *inbox.Handler) *inbox.Handler {
 	resolved := *h
-	resolved.SecretFault = inbox.MissingSecretsFault(h.MissingSecrets())
+	resolved.NotEntered = h.MissingSecrets()
+	resolved.SecretFault = inbox.MissingSecretsFault(resolved.NotEntered)
 	resolved.Secrets = nil
 	if resolved.SecretFault == "" {
 		resolved.Secrets, resolved.SecretFault = db.resolve(h.Secrets)

@@ -71,10 +71,10 @@ type outboxFeed struct {
 	cfg     *Config
 	metrics *relayMetrics
 
-	fault    atomic.Pointer[string] // the error of the last check; nil if it passed
-	checkAt  time.Time              // time of the next check
-	countAt  time.Time              // time of the next count
-	notified time.Time              // OldestParked of the last notice about parked tasks
+	fault    atomic.Pointer[error] // the error of the last check; nil if it passed
+	checkAt  time.Time             // time of the next check
+	countAt  time.Time             // time of the next count
+	notified time.Time             // OldestParked of the last notice about parked tasks
 }
 
 func (r *Relays) openOutbox(ctx context.Context, source *inbox.Source) (feed, error) {
@@ -99,9 +99,18 @@ func (o *outboxFeed) run(ctx context.Context) {
 
 func (o *outboxFeed) blockedBy() string {
 	if problem := cmp.Or(o.problem.Load(), o.fault.Load()); problem != nil {
-		return *problem
+		return (*problem).Error()
 	}
 	return ""
+}
+
+// setProblemOf gives a state the error that blocks the outbox.
+func setProblemOf(state *inbox.OutboxState, err error) {
+	state.Problem = err.Error()
+	state.SecondReader = ""
+	if second, ok := errors.AsType[*inbox.SecondReaderError](err); ok {
+		state.SecondReader = second.Reader
+	}
 }
 
 // checkEvery is the interval between checks while the outbox has no fault.
@@ -120,7 +129,7 @@ func (o *outboxFeed) check(ctx context.Context) {
 			o.log.Info().Msg("the outbox's fault is fixed")
 		}
 	case !errors.Is(ctx.Err(), context.Canceled):
-		if before := o.fault.Swap(new(err.Error())); before == nil || *before != err.Error() {
+		if before := o.fault.Swap(&err); before == nil || (*before).Error() != err.Error() {
 			o.log.Warn().Err(err).Msg("the outbox has a fault")
 		}
 	}
@@ -140,7 +149,7 @@ func (o *outboxFeed) report(ctx context.Context) {
 	var state inbox.OutboxState
 	switch {
 	case problem != nil:
-		state.Problem = *problem
+		setProblemOf(&state, *problem)
 	case o.lease.Term() == 0:
 		o.metrics.pending.DeleteLabelValues(name)
 		o.metrics.oldest.DeleteLabelValues(name)
@@ -167,7 +176,9 @@ func (o *outboxFeed) report(ctx context.Context) {
 		o.metrics.parked.WithLabelValues(name).Set(float64(state.Parked.N))
 		o.notifyParked(ctx, &state)
 	}
-	state.Problem = cmp.Or(o.blockedBy(), state.Problem)
+	if latest := cmp.Or(o.problem.Load(), o.fault.Load()); latest != nil {
+		setProblemOf(&state, *latest)
+	}
 	// Save the state even if a hanging turn or count has exceeded ctx's deadline: that is when it matters most.
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return

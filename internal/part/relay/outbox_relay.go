@@ -85,7 +85,7 @@ type relay struct {
 	ordered        atomic.Int64              // this instance's ordered claims that are not recorded yet
 	orderedEnabled atomic.Bool               // ordered tasks may be claimed
 	unavailable    atomic.Bool               // stops all claims until a turn finds the outbox usable again
-	problem        atomic.Pointer[string]    // why the outbox is unusable; reset to nil by a successful claim
+	problem        atomic.Pointer[error]     // why the outbox is unusable; reset to nil by a successful claim
 	claimFailedAt  atomic.Pointer[time.Time] // when a claim last failed with an unknown outcome
 
 	mu     sync.Mutex
@@ -303,7 +303,7 @@ func (r *relay) Record(ctx context.Context, owner string, results []inbox.Result
 // setProblem records that the outbox is unusable, which stops claiming.
 func (r *relay) setProblem(err error) {
 	r.unavailable.Store(true)
-	if r.problem.Swap(new(err.Error())) == nil {
+	if r.problem.Swap(&err) == nil {
 		r.log.Warn().Err(err).Msg("the outbox can't be used; retrying")
 	}
 }

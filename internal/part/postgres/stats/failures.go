@@ -9,39 +9,39 @@ import (
 
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
-// errorsOfSample collects the errors of all rows, as tally.Errors describes them. Each row gets a copy of the arrays,
-// so they have no element for other answers than 200.
-const errorsOfSample = `
-array_agg(coalesce(last_error, '')) FILTER (WHERE last_response_status = 200) OVER () AS errors,
-bool_or(last_response_status IS DISTINCT FROM 200) OVER () AS has_others,
+// answersOfSample collects the rows whose latest answer was a 200. Each row gets a copy of the array.
+const answersOfSample = `
 array_agg(id) FILTER (WHERE last_response_status = 200) OVER () AS answered_200`
 
-// errorsOfF adds the errors of those deliveries' earlier attempts, because an app may fail only now and then.
-const errorsOfF = `ARRAY(
-    SELECT unnest(f.errors)
-    UNION
-    SELECT '' WHERE f.has_others
-    UNION
-    SELECT a.error FROM unnest(f.answered_200) AS d (id) CROSS JOIN LATERAL (
-        SELECT error FROM attempt
-        WHERE (id, handler_id) = (d.id, h.id) AND response_status = 200 OFFSET 0
+// answersOfF has the causes of those deliveries' attempts with a 200, because an app may fail only now and then.
+const answersOfF = `(
+    SELECT coalesce(jsonb_agg(DISTINCT coalesce(a.cause, '{}')), '[]')
+    FROM unnest(f.answered_200) AS d (id) CROSS JOIN LATERAL (
+        SELECT cause FROM attempt
+        WHERE (id, handler_id) = (d.id, h.id) AND response_status = 200 AND NOT stale OFFSET 0
     ) AS a)`
+
+// causeOfF is that of the attempt whose error the delivery has.
+const causeOfF = `coalesce((
+    SELECT a.cause FROM attempt AS a
+    WHERE (a.id, a.handler_id) = (f.id, h.id) AND a.finished_at >= f.received_at AND a.error = f.last_error
+      AND NOT a.stale
+    ORDER BY a.claim_seq DESC LIMIT 1), '{}')`
 
 // readLatestFailures checks a few deliveries of each handler. Those that are due last have usually failed most
 // recently. Of those, it takes one with the most frequent answer, because a single Retry-After can be due last.
 const readLatestFailures = `
-SELECT h.id, f.status, coalesce(f.last_error, ''), f.next_retry_time, f.source_id,
+SELECT h.id, f.status, coalesce(f.last_error, ''), ` + causeOfF + `, f.next_retry_time, f.source_id,
        coalesce((SELECT min(a.finished_at) - f.received_at FROM attempt AS a
                  WHERE (a.id, a.handler_id) = (f.id, h.id) AND a.finished_at >= f.received_at
                    AND a.response_status = ANY (@refusals) AND strpos(f.last_error, a.error) > 0), '0'),
-       f.id, f.received_at, coalesce(f.last_response_status, 0), ` + errorsOfF + `
+       ` + answersOfF + `, f.id, f.received_at, coalesce(f.last_response_status, 0)
 FROM handler AS h
 CROSS JOIN LATERAL (
     (SELECT id, status, last_error, max(next_retry_time) OVER () AS next_retry_time, source_id, received_at,
-            last_response_status, ` + errorsOfSample + `
+            last_response_status, ` + answersOfSample + `
      FROM ((SELECT id, CASE WHEN ` + pg.WasExcused + ` THEN 'FAILED' ELSE ` + pg.ShownStatus + ` END AS status,
                    last_error, next_retry_time, source_id, received_at, last_response_status
             FROM delivery WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED')
@@ -52,7 +52,7 @@ CROSS JOIN LATERAL (
      WHERE status = 'FAILED' AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
      ORDER BY count(*) OVER (PARTITION BY last_response_status) DESC, d.next_retry_time DESC, id DESC LIMIT 1)
     UNION ALL
-    (SELECT *, ` + errorsOfSample + `
+    (SELECT *, ` + answersOfSample + `
      FROM (SELECT id, status, last_error, next_retry_time, source_id, received_at, last_response_status FROM delivery
            WHERE handler_id = ANY (ARRAY [h.id]) AND status = 'MANUAL_REQUIRED' -- as in readWaiting
            ORDER BY handler_id DESC, id DESC LIMIT @look) AS d
@@ -74,23 +74,7 @@ type failure struct {
 	inbox.LatestFailure
 	Message        int64
 	ReceivedAt     time.Time
-	ResponseStatus int      // 0 if there was no answer
-	Errors         []string // of the sample that it was chosen from
-}
-
-// sampledErrors returns the errors by handler id.
-func sampledErrors(list []failure) map[int64]tally.Errors {
-	sampled := make(map[int64]tally.Errors, len(list))
-	for _, f := range list {
-		errors := sampled[f.HandlerID]
-		if f.Status == inbox.Failed {
-			errors.Failed = f.Errors
-		} else {
-			errors.Parked = f.Errors
-		}
-		sampled[f.HandlerID] = errors
-	}
-	return sampled
+	ResponseStatus int // 0 if there was no answer
 }
 
 func latestFailures(list []failure) []inbox.LatestFailure {

@@ -143,7 +143,6 @@ func (db *DB) measureBacklogs(
 		return err
 	}
 	v.Failures = latestFailures(failures)
-	v.Counts.Errors = sampledErrors(failures)
 	v.Counts.Dropped, err = db.droppedParameters(ctx, failures)
 	return err
 }

@@ -142,29 +142,41 @@ FROM (VALUES (1, $2::bigint, 1), (2, $3, 1), (3, $3, -1)) AS d (id, handler, hou
 }
 
 // doctor quotes one failure, but its advice on check_answer depends on the others too.
-func TestSampledErrors(t *testing.T) {
+func TestSampledAnswers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.MustInsert(t, f.NewMessage("a"), f.NewMessage("b"), f.NewMessage("c"), f.NewMessage("d"), f.NewMessage("e"),
 		f.NewMessage("f"))
 	claims := f.MustClaim(t, 6)
-	answered := func(r inbox.Result, text string) inbox.Result {
+	answered := func(r inbox.Result, answer uint32) inbox.Result {
 		r.ResponseStatus = 200
-		r.Error = text
+		r.Error = fmt.Sprint("answer ", answer)
+		r.Cause = inbox.FailureCause{Kind: inbox.FailureUnclearAnswer, Answer: answer}
 		return r
 	}
-	f.MustRecord(t, answered(storetest.Failed(claims[0]), "ok"), answered(storetest.Failed(claims[1]), "ok"),
-		answered(storetest.Failed(claims[2]), "fail"), storetest.Failed(claims[3]),
-		answered(storetest.Permanent(claims[4]), "no"), answered(storetest.Permanent(claims[5]), "yes"))
-	got := f.vitals(t, nil).Counts.Errors[claims[0].Handler]
-	slices.Sort(got.Failed)
-	slices.Sort(got.Parked)
-	if !slices.Equal(got.Failed, []string{"", "fail", "ok"}) || !slices.Equal(got.Parked, []string{"no", "yes"}) {
-		t.Errorf("Errors = %q, want each error of a 200 once, and an empty one for the 500", got)
+	f.MustRecord(t, answered(storetest.Failed(claims[0]), 1), answered(storetest.Failed(claims[1]), 1),
+		answered(storetest.Failed(claims[2]), 2), storetest.Failed(claims[3]),
+		answered(storetest.Permanent(claims[4]), 3), answered(storetest.Permanent(claims[5]), 4))
+	check := func(status inbox.Status, quoted uint32, want ...uint32) {
+		t.Helper()
+		failures := f.vitals(t, nil).Failures
+		got := failures[slices.IndexFunc(failures, func(l inbox.LatestFailure) bool { return l.Status == status })]
+		var answers []uint32
+		for _, c := range got.Answers {
+			answers = append(answers, c.Answer)
+		}
+		slices.Sort(answers)
+		if got.Cause.Answer != quoted || !slices.Equal(answers, want) {
+			t.Errorf("%s: the failure is %+v, want the answer %d among %v", status, got, quoted, want)
+		}
 	}
-	f.Exec(t, `UPDATE delivery SET last_error = 'ok' WHERE last_error = 'fail'`)
-	got = f.vitals(t, nil).Counts.Errors[claims[0].Handler]
-	if !slices.Contains(got.Failed, "fail") {
-		t.Errorf("Errors = %q, want the earlier attempt's error too", got)
-	}
+	check(inbox.Failed, 2, 1, 2)
+	check(inbox.ManualRequired, 4, 3, 4)
+
+	// An earlier attempt stays in the sample, but doesn't explain another error.
+	f.Exec(t, `UPDATE delivery SET last_error = 'answer 1' WHERE last_error = 'answer 2'`)
+	check(inbox.Failed, 0, 1, 2)
+
+	f.Exec(t, `UPDATE attempt SET cause = NULL`) // as the release before writes it
+	check(inbox.ManualRequired, 0, 0)
 }

@@ -5,21 +5,19 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
 )
 
-// TestBriefWarnings fails if a sheet's wording changes, so that a passage is no longer recognized.
-func TestBriefWarnings(t *testing.T) {
+func TestWarningsOfAConnectedSource(t *testing.T) {
 	t.Parallel()
 	catalog, err := providers.Embedded()
 	if err != nil {
 		t.Fatal(err)
 	}
 	says := map[string]string{
-		"shopify":  "doesn't cover some headers",
-		"twilio":   "doesn't cover some values",
+		"shopify":  "header:X-Shopify-Topic, so keep the URL secret",
+		"twilio":   "the body as a whole, so keep the URL secret",
 		"mailgun":  "doesn't cover the body, so keep the URL secret, and check events with the vendor's API",
 		"wise":     "Keep the URL secret, and let handlers compare",
 		"paddle":   "X-Forwarded-For, see docs/",
@@ -34,12 +32,14 @@ func TestBriefWarnings(t *testing.T) {
 		for _, v := range p.Variants {
 			source := inbox.Source{Name: "shop", Provider: name, Variant: v.Name}
 			hasToken := choosesPathToken(t, catalog, source)
+			if hasToken {
+				source.AccessKeys = []inbox.AccessKey{{Secret: "a-path-token-of-some-length"}}
+			}
 			ofApp := planOf(t, name, v.Name).Warnings(t.Context(), "shop", "app", "")
 			for _, warning := range slices.Concat(catalog.Warnings(&source), ofApp) {
-				brief := connect.BriefWarning(warning, hasToken)
-				printed += brief + "\n"
-				if hasToken && strings.Contains(brief, "path token") {
-					t.Errorf("%s %s: connect advises the path token that it has made: %s", name, v.Name, brief)
+				printed += warning + "\n"
+				if hasToken && strings.Contains(warning, "path token") {
+					t.Errorf("%s %s: connect advises the path token that it has made: %s", name, v.Name, warning)
 				}
 			}
 		}
@@ -49,14 +49,14 @@ func TestBriefWarnings(t *testing.T) {
 	}
 }
 
-func TestAWarningWithoutAPathTokenStaysWhole(t *testing.T) {
+func TestASourceWithoutAPathTokenIsAdvisedOne(t *testing.T) {
 	t.Parallel()
 	catalog, err := providers.Embedded()
 	if err != nil {
 		t.Fatal(err)
 	}
 	warning := catalog.Warnings(&inbox.Source{Provider: "shopify"})[0]
-	if got := connect.BriefWarning(warning, false); got != warning {
-		t.Errorf("BriefWarning = %q, want %q", got, warning)
+	if !strings.Contains(warning, "no path token, add one") {
+		t.Errorf("the warning is %q", warning)
 	}
 }
