@@ -182,7 +182,7 @@ func TestStatedFailures(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		request := &resign.Request{
+		request := &providers.ResignRequest{
 			Header: http.Header{"Content-Type": {"application/x-www-form-urlencoded"}}, Body: []byte("param=%7B%7D"),
 		}
 		if wrong := scheme.Answer.Judge(request, []byte(c.answer)); wrong == nil || wrong.Stated != c.stated {

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/saved"
 )
 
 type nodeKind string

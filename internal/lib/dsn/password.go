@@ -21,8 +21,8 @@ type Password func(ctx context.Context) (string, error)
 
 type passwordKey struct{}
 
-// WithPassword returns a context in which inboxd's own database is opened with the password. A context carries it
-// because the released functions that open the database take nothing but a context and a URL.
+// WithPassword returns a context in which inboxd's own database is opened with the password. It is set where every
+// command passes, so none of the many places that open the database can forget it.
 func WithPassword(ctx context.Context, password Password) context.Context {
 	return context.WithValue(ctx, passwordKey{}, password)
 }
