@@ -19,13 +19,13 @@ func (v *verdict) unstored(s *inbox.Source) {
 	if r.State == inbox.HealthFailing {
 		severity = severityError
 	}
-	f := v.report(severity, "source_unstored",
-		fmt.Sprintf("The source %s couldn't store %s: %s", s.Name, upToLatest(&r.Tally), r.Detail),
+	statement := "The source " + s.Name + " couldn't store "
+	f := v.report(severity, "source_unstored", statement+upToLatest(&r.Tally)+": "+r.Detail,
 		"They got 503, so they are lost unless the provider retries. In the database, look for a lock, a full disk or "+
 			"a missing privilege.",
 	).counts(inbox.Count{N: r.Total})
 	f.Cause = r.Reason
-	f.inShort(because("The source "+s.Name+" couldn't store "+countedRequests(&r.Tally), r.Detail))
+	f.inShort(because(statement+countedRequests(&r.Tally), r.Detail))
 	f.needsResend = true
 	f.addCommand(psql("SELECT pid, state, wait_event, left(query, 80) FROM pg_stat_activity ORDER BY xact_start"))
 	v.waitsForPerson(r.Last)
@@ -72,7 +72,8 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 	if r.State != inbox.HealthFailing && r.InARow == 0 && r.ManySince.IsZero() && t.RefusedRatio() < refusedRatio {
 		severity = severityNote
 	}
-	problem := fmt.Sprintf("The source %s has refused %s: %s", s.Name, upToLatest(&r.Tally), advice)
+	statement := "The source " + s.Name + " has refused "
+	problem := statement + upToLatest(&r.Tally) + ": " + advice
 	list := "inboxd quarantine list --source " + s.Name
 	first := list
 	var showLatest string
@@ -97,8 +98,8 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 	}
 	f := v.report(severity, "source_refusing", problem, effect).counts(inbox.Count{N: r.Total})
 	f.Cause = r.Reason
-	f.inShort(sentence(fmt.Sprintf("The source %s has refused %s: %s", s.Name,
-		formatCount(f.Count, "request", "requests"), advice)))
+	counted := statement + formatCount(f.Count, "request", "requests")
+	f.inShort(sentence(counted + ": " + advice))
 	if r.State != inbox.HealthFailing && r.Kind != tally.Missed {
 		f.addCaveat("The sender may be a stranger.")
 	}
@@ -111,11 +112,10 @@ func (v *verdict) notTaken(s *inbox.Source, t *inbox.SourceStats, refusedRatio f
 		}
 	}
 	if r.Kind == tally.Unsigned {
-		f.Effect += " The path token was right, so a proxy may be removing the signature. The provider must then send " +
-			"these again. Otherwise read in the provider's notes whether it sends some kinds unsigned."
-		f.inShort(fmt.Sprintf("The source %s has refused %s without the expected signature.", s.Name,
-			formatCount(f.Count, "request", "requests")),
-			"The path token was right, so a proxy may be removing the signature. The provider must then send these again.")
+		const proxy = "The path token was right, so a proxy may be removing the signature. The provider must then send " +
+			"these again."
+		f.Effect += " " + proxy + " Otherwise read in the provider's notes whether it sends some kinds unsigned."
+		f.inShort(counted+" without the expected signature.", proxy)
 		f.addCommand("inboxd providers show " + s.Provider)
 	}
 

@@ -7,7 +7,8 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
-// This file has what a notice says of a finding. Its reader is on a phone, and pastes the commands at once.
+// This file has what a notice says of a finding. Its reader is on a phone, and pastes the commands at once. The
+// function that reports a finding also sets its short text, from the same statement.
 
 // risk says how a notice offers a step.
 type risk int

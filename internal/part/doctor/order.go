@@ -22,9 +22,9 @@ func (j *Judge) orderBreaks(v *verdict, h *inbox.Handler, b tally.OrderBreaks) {
 	if b.AtLeast {
 		count = "at least " + count
 	}
-	f := v.report(severityNote, "order_broken", fmt.Sprintf(
-		"The handler %s has accepted %s after newer ones with the same ordering key, most recently message %s",
-		h.Name, count, inbox.FormatMessage(b.Latest)),
+	statement := fmt.Sprintf("The handler %s has accepted %s after newer ones", h.Name, count)
+	f := v.report(severityNote, "order_broken",
+		statement+" with the same ordering key, most recently message "+inbox.FormatMessage(b.Latest),
 		"They were retried, replayed, quarantined or fetched, and may have overwritten newer events. An app that skips "+
 			"known event IDs ignores the repair, so delete its records of the newer ones first.")
 	f.Count = inbox.Count{N: b.Count, AtLeast: b.AtLeast}
@@ -33,7 +33,7 @@ func (j *Judge) orderBreaks(v *verdict, h *inbox.Handler, b tally.OrderBreaks) {
 	if b.Withheld != 0 {
 		advice = "A state is withheld, because " + b.Obstacle + ". Check that customer in your app."
 	}
-	f.inShort("The handler "+h.Name+" has accepted "+count+" after newer ones, so its state may be stale.", advice)
+	f.inShort(statement+", so its state may be stale.", advice)
 
 	if b.Repair != 0 {
 		f.Effect += " The automatic repair of message " + inbox.FormatMessage(b.Repair) + " ran at the same time as " +

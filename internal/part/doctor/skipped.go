@@ -45,14 +45,14 @@ func (j *Judge) differentBodies(v *verdict, s *inbox.Source, t tally.Tally) {
 	if t.Total == 0 {
 		return
 	}
+	statement := fmt.Sprintf("The source %s has had %s with a known id and another body", s.Name,
+		formatCount(inbox.Count{N: t.Total}, "message", "messages"))
 	f := v.report(severityNote, "different_bodies",
-		fmt.Sprintf("The source %s has had %s with a known id and another body since %s, most recently under the id of "+
-			"message %s", s.Name, formatCount(inbox.Count{N: t.Total}, "message", "messages"), formatTime(t.First),
-			inbox.FormatMessage(t.Sample)),
+		fmt.Sprintf("%s since %s, most recently under the id of message %s",
+			statement, formatTime(t.First), inbox.FormatMessage(t.Sample)),
 		"Another URL or type counts as another body. They were acknowledged and not delivered. The quarantine keeps "+
 			"them as long as the source keeps messages. ").counts(inbox.Count{N: t.Total})
-	f.inShort(fmt.Sprintf("The source %s has had %s with a known id and another body, which no handler has got.", s.Name,
-		formatCount(f.Count, "message", "messages")),
+	f.inShort(statement+", which no handler has got.",
 		"If the provider has only repeated an event, your app would get it twice.")
 	deliver := deliverQuarantined(s.Name, inbox.DifferentBody)
 	intended := changeSource("This is intended", s.Name, object{"ignore_different_bodies": true},
