@@ -43,7 +43,7 @@ func Twins(handlers []*Handler) map[string]string {
 	return twins
 }
 
-// twinSubscription is one source and one type of a handler, with the settings that can tell its messages from another's.
+// twinSubscription is one source and one type of a handler, with the settings that tell its messages from another's.
 type twinSubscription struct {
 	source, messageType, expression, transform string
 	incidents                                  bool

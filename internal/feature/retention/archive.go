@@ -24,9 +24,9 @@ type Archive struct {
 	partBytes int // the size at which a file is full
 }
 
-// OpenArchive returns the archive at a URL, without accessing it. The URL is file:///folder or s3://bucket/prefix. An S3 URL
-// can have the parameters region, endpoint and addressing. endpoint is the http or https URL of a service other than
-// AWS, and addressing=host puts the bucket's name into its host name. S3 credentials come from the environment
+// OpenArchive returns the archive at a URL, without accessing it. The URL is file:///folder or s3://bucket/prefix. An
+// S3 URL can have the parameters region, endpoint and addressing. endpoint is the http or https URL of a service other
+// than AWS, and addressing=host puts the bucket's name into its host name. S3 credentials come from the environment
 // (AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY), the AWS credentials file or the machine's IAM role.
 func OpenArchive(text string) (*Archive, error) {
 	store, err := blob.Open(text)

@@ -139,7 +139,8 @@ func TestReadRefusesDamagedFile(t *testing.T) {
 	store := &fakeStore{
 		messages: []*retention.ArchivedMessage{{Source: "shop", Row: json.RawMessage(`{}`), Outcomes: json.RawMessage(`[]`)}},
 	}
-	if _, _, err := (&retention.Exporter{Store: store, Archive: a}).Export(t.Context(), &retention.ExpiredDay{}); err != nil {
+	exporter := &retention.Exporter{Store: store, Archive: a}
+	if _, _, err := exporter.Export(t.Context(), &retention.ExpiredDay{}); err != nil {
 		t.Fatal(err)
 	}
 	list, err := a.Manifests(t.Context(), "")

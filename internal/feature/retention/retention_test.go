@@ -293,8 +293,8 @@ func TestSweepAuditAndJobs(t *testing.T) {
 	f := newFixture(t)
 	f.ParkMany(t, "parked", 2)
 	f.RunJob(t, f.MustCreateJob(t, inbox.Job{Action: inbox.JobRetry}).ID, 100)
-	if n := f.MustSweep(t, retention.SweptAudit, 1) + f.MustSweep(t, retention.SweptMoves, 1) + f.MustSweep(t, retention.SweptJobs,
-		1); n != 0 {
+	if n := f.MustSweep(t, retention.SweptAudit, 1) + f.MustSweep(t, retention.SweptMoves, 1) +
+		f.MustSweep(t, retention.SweptJobs, 1); n != 0 {
 		t.Errorf("%d rows of today were deleted", n)
 	}
 	f.Exec(t, `ALTER TABLE audit DISABLE TRIGGER audit_insert_only; UPDATE audit SET at = at - interval '2 days'; `+

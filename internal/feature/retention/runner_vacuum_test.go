@@ -95,7 +95,8 @@ func (f *fakeMaintenanceStore) RemoveDay(_ context.Context, day *retention.Expir
 		return 0, retention.ErrBusy
 	}
 	f.removed = append(f.removed, fmt.Sprint(day.Partition, day.Keep))
-	f.days = slices.DeleteFunc(slices.Clone(f.days), func(d retention.ExpiredDay) bool { return d.Partition == day.Partition })
+	isRemoved := func(d retention.ExpiredDay) bool { return d.Partition == day.Partition }
+	f.days = slices.DeleteFunc(slices.Clone(f.days), isRemoved)
 	return 0, nil
 }
 
@@ -104,7 +105,9 @@ func (f *fakeMaintenanceStore) SweepDay(_ context.Context, _ *retention.ExpiredD
 	return nil
 }
 
-func (f *fakeMaintenanceStore) Sweep(_ context.Context, table retention.SweptTable, _ int, sweep *retention.Sweep) error {
+func (f *fakeMaintenanceStore) Sweep(
+	_ context.Context, table retention.SweptTable, _ int, sweep *retention.Sweep,
+) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.sweeps = append(f.sweeps, table)
@@ -168,8 +171,8 @@ func TestVacuumWaitsForSnapshots(t *testing.T) {
 
 // expiredDay returns a removable day in January: m1 for messages, o1 for a ledger.
 func expiredDay(name string) retention.ExpiredDay {
-	day := retention.ExpiredDay{Table: retention.MessageTable, Partition: name, Day: time.Date(2026, 1, int(name[1]-'0'), 0, 0, 0,
-		0, time.UTC), Whole: true, Attached: true}
+	at := time.Date(2026, 1, int(name[1]-'0'), 0, 0, 0, 0, time.UTC)
+	day := retention.ExpiredDay{Table: retention.MessageTable, Partition: name, Day: at, Whole: true, Attached: true}
 	if name[0] == 'o' {
 		day.Table = "outcome"
 	}

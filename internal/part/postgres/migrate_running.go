@@ -61,7 +61,7 @@ type heartbeat struct {
 // A recent heartbeat proves nothing: its instance may have been killed, or the database may be a copy. So only a
 // heartbeat that changes counts, and checkStopped watches recent ones for up to patience.
 func checkStopped(ctx context.Context, conn *pgx.Conn, patience time.Duration) error {
-	schema, heartbeats, err := awaitHeartbeats(ctx, conn)
+	_, heartbeats, err := awaitHeartbeats(ctx, conn)
 	if err != nil {
 		return err
 	}
@@ -75,6 +75,7 @@ func checkStopped(ctx context.Context, conn *pgx.Conn, patience time.Duration) e
 		if !periodic.Sleep(ctx, heartbeatPoll) {
 			return context.Cause(ctx)
 		}
+		var schema int64
 		schema, heartbeats, err = awaitHeartbeats(ctx, conn)
 		if err != nil {
 			return err
