@@ -1,13 +1,8 @@
 package api
 
 import (
-	"regexp"
-
 	"github.com/inboxd/inboxd/internal/inbox"
 )
-
-// noRetries matches the fact retries of a provider that doesn't resend a request after a 503.
-var noRetries = regexp.MustCompile(`^((few or |usually )?none\b|once, if the connection fails)`)
 
 // lossWarnings names the settings with which a source refuses authentic requests.
 func (s *server) lossWarnings(source *inbox.Source) (warnings []string) {
@@ -15,8 +10,8 @@ func (s *server) lossWarnings(source *inbox.Source) (warnings []string) {
 		return nil
 	}
 	retries := ""
-	if p, ok := s.cfg.Catalog.Provider(source.Provider); ok && noRetries.MatchString(p.Facts.Retries) {
-		retries = " The provider may not send them again (retries: " + p.Facts.Retries + ")."
+	if p, ok := s.cfg.Catalog.Provider(source.Provider); ok && p.Facts.NoRetries {
+		retries = " The provider may not send them again."
 	}
 	if !source.Enabled {
 		warnings = append(warnings, "The source is disabled, so its requests get 404."+retries+" The quarantine keeps "+

@@ -147,7 +147,7 @@ func sources(t *testing.T) string {
 	var code strings.Builder
 	for _, folder := range []string{
 		"ingest", "processor", "providers", "internal/feature/health", "internal/inbox", "internal/lib/periodic",
-		"internal/part/doctor", "internal/part/leader", "internal/part/relay",
+		"internal/feature/retention", "internal/part/doctor", "internal/part/leader", "internal/part/relay",
 	} {
 		files, err := filepath.Glob("../" + folder + "/*.go")
 		if err != nil {

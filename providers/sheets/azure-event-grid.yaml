@@ -11,7 +11,7 @@ facts:
   timeout: 30s
   retries: for 24 h or 30 attempts, 10 s to 12 h apart. It then drops the event, unless dead-lettering is set up.
   pitfalls:
-    - The token authenticates the sender, but not the body.
+    - "Detail: The token authenticates the sender, but not the body."
     - Use a custom header. Event Grid omits an Authorization header that it doesn't accept.
   sources: [learn.microsoft.com, cloudevents/spec]
 

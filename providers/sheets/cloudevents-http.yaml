@@ -8,7 +8,7 @@ facts:
   sure: verified
   timeout: depends on the sender
   pitfalls:
-    - The token authenticates the sender, but not the body.
+    - "Detail: The token authenticates the sender, but not the body."
   sources: [cloudevents/spec]
 
 variants:

@@ -13,7 +13,8 @@ facts:
     - >-
       An existing app gets the user and the password in base64. If it expects them as they were typed in the portal,
       use variant as-typed-by-delivery.
-    - The password doesn't protect the body. Fetch the delivery from the API before you move money.
+    - "Detail: The password doesn't protect the body."
+    - Fetch the delivery from the API before you move money.
     - Two accounts may use the same delivery ids. If several send to one source, add ?account=NAME to the URL of each.
     - >-
       Detail: The fields of Drive (classic) are those that existing integrations read.

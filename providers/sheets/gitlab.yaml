@@ -9,10 +9,11 @@ facts:
   sure: verified
   timeout: 10s on gitlab.com
   retries: >-
-    usually none. 4 failures in a row disable the webhook for a minute and then for longer, and 40 disable it
-    permanently (reported)
+    GitLab usually doesn't retry. 4 failures in a row disable the webhook for a minute and then for longer, and 40
+    disable it permanently (reported)
+  no_retries: true
   pitfalls:
-    - A secret token is sent in plain form and doesn't protect the body.
+    - "Detail: A secret token is sent in plain form and doesn't protect the body."
     - Every unsuccessful response counts towards disabling the webhook, even for events that you don't need.
     - >-
       Detail: To have the action in the message type, set message_type to

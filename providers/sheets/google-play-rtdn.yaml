@@ -12,7 +12,7 @@ facts:
   pitfalls:
     - A notification only reports that something changed. Fetch the details from the Play Developer API.
     - A pendingRefundReviewNotification has to be answered within a day.
-    - The token authenticates the sender, but not the body.
+    - "Detail: The token authenticates the sender, but not the body."
     - The same event may be published twice with different ids. Use a business key to deliver it once.
     - An upgrade or a downgrade has a new purchase token, so it isn't ordered with the subscription that it replaces.
     - A pendingRefundReviewNotification has no purchase token, so it isn't ordered with its purchase.

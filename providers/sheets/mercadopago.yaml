@@ -9,7 +9,8 @@ facts:
   timeout: 22s (reported)
   retries: 5 times within 4 days (reported), but sends a fraud alert (stop_delivery_op_wh) only once
   pitfalls:
-    - The body is not signed. Fetch the data from the API before you rely on it.
+    - "Detail: The body is not signed."
+    - Fetch the data from the API before you rely on it.
     - >-
       The older IPN can't be verified, so it arrives only at a secret URL, with a type such as unverified.payment. IPNs
       aren't ordered, and each retry is a new message. Other unsigned notifications, such as Point's, are refused.

@@ -7,7 +7,7 @@ facts:
   category: payment
   sure: verified
   timeout: 15s
-  retries: unknown. Ask the Status API about payments without a notification.
+  retries: Midtrans has an unknown retry policy. Ask the Status API about payments without a notification.
   pitfalls:
     - The Server Key also gives access to the API.
     - Notifications have no id, so two identical notifications become one message.

@@ -7,12 +7,11 @@ facts:
   vendor: M-Pesa (Safaricom Daraja)
   category: payment
   sure: partly
-  retries: unknown. Query the result of each request that got no callback.
+  retries: M-Pesa has an unknown retry policy. Query the result of each request that got no callback.
   pitfalls:
     - Daraja is reported to refuse URLs that contain mpesa or safaricom, so give the source another name.
-    - >-
-      The token authenticates the sender, but not the body. Check the Transaction Status API before you fulfil an
-      order.
+    - "Detail: The token authenticates the sender, but not the body."
+    - Check the Transaction Status API before you fulfil an order.
     - >-
       Some plugins add the shop's secret to each URL as the parameter sign, which inboxd doesn't store. Put ?sign=…
       into the handler's URL.

@@ -9,7 +9,7 @@ facts:
   sure: partly
   retries: 10 times over several hours for bounces and inbound mail, and 3 times for other events (reported)
   pitfalls:
-    - The password or token doesn't protect the body.
+    - "Detail: The password or token doesn't protect the body."
   sources: [postmarkapp.com/developer]
 
 variants:

@@ -8,7 +8,8 @@ facts:
   category: platform
   sure: partly
   timeout: 1s
-  retries: few or none (reported)
+  retries: rarely or never (reported)
+  no_retries: true
   pitfalls:
     - Sentry waits only a second. Keep the latency between inboxd and its database low.
     - The older WebHooks plugin doesn't sign, and is refused.

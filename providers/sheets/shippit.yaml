@@ -7,7 +7,8 @@ facts:
   category: logistics
   sure: partly
   pitfalls:
-    - The token doesn't protect the body. Fetch the order from the API before you move money.
+    - "Detail: The token doesn't protect the body."
+    - Fetch the order from the API before you move money.
     - >-
       Detail: The type and the event time are read from the mapped data webhook. The raw data webhook has the carrier's
       own fields.

@@ -9,7 +9,10 @@ facts:
   category: platform
   sure: partly
   timeout: as configured for the webhook; about 5s for Auth Hooks (reported)
-  retries: none for Database Webhooks, so compare with the table regularly. Auth Hooks get up to 3 attempts (reported)
+  retries: >-
+    Supabase doesn't retry for Database Webhooks, so compare with the table regularly. Auth Hooks get up to 3 attempts
+    (reported)
+  no_retries: true
   pitfalls:
     - Behind inboxd, an Auth Hook allows every login.
     - Each project counts its own rows. If several send to one source, add ?project=NAME to the URL of each.

@@ -8,8 +8,9 @@ facts:
   category: logistics
   sure: verified
   retries: >-
-    none, as far as is documented. A subscription whose URL can't be reached becomes SUSPENDED until you enable it
-    again
+    USPS doesn't retry, as far as is documented. A subscription whose URL can't be reached becomes SUSPENDED until you
+    enable it again
+  no_retries: true
   pitfalls:
     - Notifications of a subscription without a secret are refused. Add one with PUT.
     - Only timestamp and payload are signed. Don't rely on subscriptionId and subscriptionType.

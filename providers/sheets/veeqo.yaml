@@ -6,7 +6,8 @@ facts:
   category: logistics
   sure: unverified
   pitfalls:
-    - The token doesn't protect the body. Fetch the order from the API before you move money.
+    - "Detail: The token doesn't protect the body."
+    - Fetch the order from the API before you move money.
     - >-
       Veeqo's API reference describes no webhooks, so it is unconfirmed that Veeqo sends any. So are the header
       X-Veeqo-Topic and the fields of this sheet.

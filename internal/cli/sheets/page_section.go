@@ -1,9 +1,7 @@
 package sheets
 
 import (
-	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -35,7 +33,7 @@ func newProviderSection(catalog *providers.Catalog, p *providers.Provider) (prov
 	}
 	source := inbox.Source{Provider: p.Name}
 	if _, hasDefault := p.Variant(""); !hasDefault {
-		source.Variant = firstNamedVariant(p)
+		source.Variant = p.Variants[0].Name
 	}
 	plan, err := connect.Choose(catalog, source)
 	if err != nil {
@@ -70,21 +68,10 @@ func urlNotes(catalog *providers.Catalog, p *providers.Provider) (notes []string
 	return notes
 }
 
-var variantMention = regexp.MustCompile(`[Vv]ariant ([\w-]+)`)
-
-// firstNamedVariant returns the variant that the set-up text names first, or else the sheet's first one.
-func firstNamedVariant(p *providers.Provider) string {
-	if m := variantMention.FindStringSubmatch(p.About); m != nil && slices.Contains(p.VariantNames(), m[1]) {
-		return m[1]
-	}
-	return p.Variants[0].Name
-}
-
-// connectLine returns the command for a plan. It names the variant if it must, or if the set-up text refers to it.
+// connectLine returns the command for a plan. It names the variant if it must.
 func connectLine(p *providers.Provider, plan connect.Plan, needsVariant bool) string {
 	line, v := "inboxd connect "+p.Name+" --to https://app.example/webhooks", plan.Variant
-	if needsVariant || slices.ContainsFunc(variantMention.FindAllStringSubmatch(p.About, -1),
-		func(m []string) bool { return m[1] == v.Name }) {
+	if needsVariant {
 		line += " --variant " + v.Name
 	}
 	if slices.Contains(v.URLWithout, p.Name) {
@@ -113,12 +100,11 @@ func connectLine(p *providers.Provider, plan connect.Plan, needsVariant bool) st
 // outageText turns the fact retries into sentences. The fact continues "The vendor retries", unless it begins with a
 // capital letter. It ends with a full stop if it says what becomes of missed events.
 func outageText(vendor string, p *providers.Provider) string {
-	text := cmp.Or(p.Facts.Retries, "unknown")
-	if first := text[0]; first < 'A' || first > 'Z' {
-		text = vendor + strings.NewReplacer(
-			" retries unknown", " has an unknown retry policy", " retries none", " doesn't retry",
-			" retries usually none", " usually doesn't retry", " retries few or none", " retries rarely or never",
-		).Replace(" retries "+text)
+	text := p.Facts.Retries
+	if text == "" {
+		text = vendor + " has an unknown retry policy"
+	} else if first := text[0]; first < 'A' || first > 'Z' {
+		text = vendor + " retries " + text
 	}
 	switch {
 	case strings.HasSuffix(text, "."):
@@ -133,10 +119,6 @@ func outageText(vendor string, p *providers.Provider) string {
 
 // detailPrefix begins the pitfalls that the page leaves to inboxd providers show.
 const detailPrefix = "Detail: "
-
-// unsignedBody matches a pitfall's first sentence if it only says that the body isn't signed.
-var unsignedBody = regexp.MustCompile(`^[\w ,]+(authenticates the sender, but not|doesn't protect) the body\. ?|` +
-	`^The body is not signed\. ?`)
 
 // providerNotes returns the warnings of a variant, and then the provider's pitfalls. The section "Unsigned parts" has
 // the advice that several warnings share.
@@ -160,10 +142,7 @@ func providerNotes(p *providers.Provider, v providers.Variant, warnings []provid
 		notes = append(notes, "The body [isn't signed](#unsigned-parts).")
 	}
 	for _, pitfall := range p.Facts.Pitfalls {
-		if v.Unsigned {
-			pitfall = unsignedBody.ReplaceAllString(pitfall, "")
-		}
-		if pitfall != "" && !strings.HasPrefix(pitfall, detailPrefix) {
+		if !strings.HasPrefix(pitfall, detailPrefix) {
 			notes = append(notes, pitfall)
 		}
 	}

@@ -94,9 +94,10 @@ func TestSentencesUseThePagesWords(t *testing.T) {
 		"../../feature/connect/refusal_advice.go", "../../feature/connect/review.go",
 	})
 
+	onlyForChats := []string{"hold_alarm.go", "monitor_notices.go", "steps.go"}
 	sentences := 0
 	for _, name := range files {
-		writesOnlyToChats := slices.Contains([]string{"hold_alarm.go", "steps.go"}, filepath.Base(name))
+		writesOnlyToChats := slices.Contains(onlyForChats, filepath.Base(name))
 		if strings.HasSuffix(name, "_test.go") || writesOnlyToChats {
 			continue
 		}
