@@ -87,6 +87,7 @@ func TestLoadMistakes(t *testing.T) {
 		{"a colon without a space", "name: acme\nsignature: {scheme:hmac}\n", []string{
 			"acme.yaml:2: signature: scheme:hmac has no value: put a space after the colon",
 		}},
+		{"a line separator", "name: acme\nmessage_id: 'a\u0085b'\n", []string{"acme.yaml:2: has the character U+0085"}},
 		{"a tab in a template", "name: acme\nmessage_id: a\t{json:id}\n", []string{"acme.yaml:2: message_id: has a tab"}},
 		{"two documents", "name: acme\n---\nabout: x\n", []string{"acme.yaml: expected exactly one YAML document"}},
 		{"a tag", "name: acme\nabout: !!str x\n", []string{"acme.yaml:2: about: Tag is not allowed in sheets"}},

@@ -30,7 +30,11 @@ func parseYAML(file string, text []byte) (node, error) {
 	if len(text) > maxSheetBytes {
 		return node{}, fmt.Errorf("%s: the sheet is larger than %d KiB", file, maxSheetBytes>>10)
 	}
-	root, err := onlyDocument(file, cleanYAML(text))
+	clean := cleanYAML(text)
+	if err := checkLineBreaks(file, clean); err != nil {
+		return node{}, err
+	}
+	root, err := onlyDocument(file, clean)
 	if err != nil {
 		return node{}, err
 	}
@@ -47,6 +51,19 @@ func cleanYAML(content []byte) string {
 	text := string([]rune(string(saved.Text(content))))
 	// YAML doesn't treat a no-break space as white space.
 	return strings.ReplaceAll(text, "\u00a0", " ")
+}
+
+// checkLineBreaks refuses the invisible characters that the parser takes for line breaks. In quotes it would replace
+// them, and so change a template unnoticed.
+func checkLineBreaks(file, text string) error {
+	at := strings.IndexAny(text, "\u0085\u2028\u2029")
+	if at < 0 {
+		return nil
+	}
+	character, _ := utf8.DecodeRuneInString(text[at:])
+	line := strings.Count(text[:at], "\n") + 1
+	return fmt.Errorf("%s:%d: has the character %U; remove it, or write it as an escape in double quotes",
+		file, line, character)
 }
 
 // onlyDocument returns the root of a text that has exactly one YAML document.

@@ -10,8 +10,12 @@ import (
 // isUnclear reports whether a failure is a 200 whose body is neither the provider's success nor a stated failure.
 func isUnclear(c inbox.FailureCause) bool { return c.Kind == inbox.FailureUnclearAnswer }
 
+func mayBeUnclear(c inbox.FailureCause) bool {
+	return isUnclear(c) || c.Kind == inbox.FailureWrongAnswer
+}
+
 func isWrongAnswer(c inbox.FailureCause) bool {
-	return isUnclear(c) || c.Kind == inbox.FailureStatedAnswer
+	return mayBeUnclear(c) || c.Kind == inbox.FailureStatedAnswer
 }
 
 // mayReportFailures reports whether an app has stated a failure with 200, or has given different answers. One of those
@@ -35,7 +39,7 @@ func (f finding) askAboutAnswers(h *inbox.Handler, m *handlerVitals, quoted inbo
 		}
 		sample = append(slices.Clip(sample), quoted.Cause)
 	}
-	if !slices.ContainsFunc(sample, isUnclear) {
+	if !slices.ContainsFunc(sample, mayBeUnclear) {
 		return false
 	}
 

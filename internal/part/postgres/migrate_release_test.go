@@ -203,6 +203,10 @@ UPDATE lane SET turn_order = now(), turn_urgent = true WHERE ordering_key = 'que
 		db.want(t, `SELECT handler_id || ' ' || ordering_key FROM lane WHERE review_at <= now() ORDER BY head`,
 			"1 negative", "1 zero", "1 positive", "1 queued")
 		db.want(t, `SELECT ordering_key FROM lane WHERE turn_order IS NOT NULL`)
-		db.exec(t, `DELETE FROM goose_db_version WHERE version_id = 99`)
+		db.exec(t, `
+DELETE FROM goose_db_version WHERE version_id >= 99;
+ALTER TABLE attempt DROP cause;
+ALTER TABLE breaker DROP cause;
+ALTER TABLE outbox_state DROP second_reader`)
 	}
 }

@@ -15,17 +15,26 @@ import (
 const answersOfSample = `
 array_agg(id) FILTER (WHERE last_response_status = 200) OVER () AS answered_200`
 
+// causeOfA is the cause of the attempt a at the handler h. An attempt that is stored without one still needs the advice
+// that a retry may repeat the app's work, so its other columns stand in.
+const causeOfA = `coalesce(a.cause, CASE
+    WHEN a.response_status = 429 THEN '{"kind": "` + string(inbox.FailureThrottled) + `"}'
+    WHEN a.response_status = 200 AND a.class = 'status' THEN '{"kind": "` + string(inbox.FailureWrongAnswer) + `"}'
+    WHEN a.class = 'timeout' THEN jsonb_build_object('kind', '` + string(inbox.FailureNoAnswer) + `',
+        'timeout', CASE WHEN a.duration >= h.timeout THEN (extract(epoch FROM h.timeout) * 1e9)::bigint END)
+    ELSE '{}' END)`
+
 // answersOfF has the causes of those deliveries' attempts with a 200, because an app may fail only now and then.
 const answersOfF = `(
-    SELECT coalesce(jsonb_agg(DISTINCT coalesce(a.cause, '{}')), '[]')
+    SELECT coalesce(jsonb_agg(DISTINCT ` + causeOfA + `), '[]')
     FROM unnest(f.answered_200) AS d (id) CROSS JOIN LATERAL (
-        SELECT cause FROM attempt
+        SELECT cause, class, response_status, duration FROM attempt
         WHERE (id, handler_id) = (d.id, h.id) AND response_status = 200 AND NOT stale OFFSET 0
     ) AS a)`
 
 // causeOfF is that of the attempt whose error the delivery has.
 const causeOfF = `coalesce((
-    SELECT a.cause FROM attempt AS a
+    SELECT ` + causeOfA + ` FROM attempt AS a
     WHERE (a.id, a.handler_id) = (f.id, h.id) AND a.finished_at >= f.received_at AND a.error = f.last_error
       AND NOT a.stale
     ORDER BY a.claim_seq DESC LIMIT 1), '{}')`

@@ -179,4 +179,21 @@ func TestSampledAnswers(t *testing.T) {
 
 	f.Exec(t, `UPDATE attempt SET cause = NULL`) // as the release before writes it
 	check(inbox.ManualRequired, 0, 0)
+
+	// Its other columns still show that a retry may repeat the app's work.
+	f.Exec(t, `UPDATE handler SET timeout = '2 s'`)
+	for columns, want := range map[string]inbox.FailureCause{
+		`'status', 200, '1 s'`:   {Kind: inbox.FailureWrongAnswer},
+		`'status', 429, '1 s'`:   {Kind: inbox.FailureThrottled},
+		`'status', 500, '1 s'`:   {},
+		`'timeout', NULL, '2 s'`: {Kind: inbox.FailureNoAnswer, Timeout: 2 * time.Second},
+		`'timeout', NULL, '1 s'`: {Kind: inbox.FailureNoAnswer}, // the timeout has been raised since
+	} {
+		f.Exec(t, `UPDATE attempt SET (class, response_status, duration) = (`+columns+`)`)
+		failures := f.vitals(t, nil).Failures
+		parked := slices.IndexFunc(failures, func(l inbox.LatestFailure) bool { return l.Status == inbox.ManualRequired })
+		if got := failures[parked].Cause; got != want {
+			t.Errorf("without a stored cause, an attempt with %s has %+v, want %+v", columns, got, want)
+		}
+	}
 }
