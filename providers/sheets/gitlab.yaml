@@ -13,7 +13,7 @@ facts:
     disable it permanently (reported)
   no_retries: true
   pitfalls:
-    - "Detail: A secret token is sent in plain form and doesn't protect the body."
+    - A secret token is sent in plain form and doesn't protect the body.
     - Every unsuccessful response counts towards disabling the webhook, even for events that you don't need.
     - >-
       Detail: To have the action in the message type, set message_type to

@@ -183,11 +183,11 @@ func TestSampledAnswers(t *testing.T) {
 	// Its other columns still show that a retry may repeat the app's work.
 	f.Exec(t, `UPDATE handler SET timeout = '2 s'`)
 	for columns, want := range map[string]inbox.FailureCause{
-		`'status', 200, '1 s'`:   {Kind: inbox.FailureWrongAnswer},
-		`'status', 429, '1 s'`:   {Kind: inbox.FailureThrottled},
-		`'status', 500, '1 s'`:   {},
-		`'timeout', NULL, '2 s'`: {Kind: inbox.FailureNoAnswer, Timeout: 2 * time.Second},
-		`'timeout', NULL, '1 s'`: {Kind: inbox.FailureNoAnswer}, // the timeout has been raised since
+		`'status', 200, '1 s'`: {Kind: inbox.FailureWrongAnswer},
+		`'status', 429, '1 s'`: {Kind: inbox.FailureThrottled},
+		`'status', 500, '1 s'`: {},
+		`'timeout', 0, '2 s'`:  {Kind: inbox.FailureNoAnswer, Timeout: 2 * time.Second},
+		`'timeout', 0, '1 s'`:  {Kind: inbox.FailureNoAnswer}, // the timeout has been raised since
 	} {
 		f.Exec(t, `UPDATE attempt SET (class, response_status, duration) = (`+columns+`)`)
 		failures := f.vitals(t, nil).Failures
