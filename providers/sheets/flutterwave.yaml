@@ -9,7 +9,7 @@ facts:
   timeout: 60s (reported)
   retries: only if that is enabled in the dashboard, with 3 attempts 30 min apart (reported)
   pitfalls:
-    - "Detail: In v3, the hash doesn't protect the body."
+    - In v3, the hash doesn't protect the body.
     - Fetch the transaction from the API before you fulfil an order.
     - A charge is ordered with its refunds.
     - >-
