@@ -87,7 +87,8 @@
 //	                  unverified), checked (date and against: when the sheet was read against all of the vendor's
 //	                  notifications, and the documents and libraries that were read). retries continues the sentence
 //	                  "The vendor retries", unless it begins with a capital. With no_retries: true, a source warns of
-//	                  settings that refuse requests. The page omits a pitfall that begins with "Detail: "
+//	                  settings that refuse requests. The page omits a pitfall that begins with "Detail: ". Without a
+//	                  default, its command names example_variant
 //	variants          for each name, the keys in which this signature scheme differs from the sheet. A variant with
 //	                  replaces: NAME overrides that earlier variant. NAME still works, but is no longer listed
 //	default           the variant of a new source that names none; no other variant should replace it. A source has

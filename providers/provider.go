@@ -82,7 +82,9 @@ type Facts struct {
 	Sources  []string `json:"sources,omitempty"` // where the facts come from
 
 	// NoRetries means that the vendor usually doesn't send a request again after a 503.
-	NoRetries bool `json:"-"`
+	NoRetries bool `json:"no_retries,omitempty"`
+	// ExampleVariant is the variant that examples use if the sheet has no default.
+	ExampleVariant string `json:"example_variant,omitempty"`
 
 	// Checked is the day, as YYYY-MM-DD, on which the sheet was read against all notifications that the vendor
 	// documents, and CheckedAgainst is what was read. Both are empty if the sheet has never been checked in this way.
@@ -92,14 +94,15 @@ type Facts struct {
 
 func (f *Facts) members(r *reader) map[string]func(node) {
 	return map[string]func(node){
-		"vendor":     r.text(&f.Vendor),
-		"category":   r.word(&f.Category, "payment", "subscription", "logistics", "platform", "generic"),
-		"sure":       r.word(&f.Sure, "verified", "partly", "unverified"),
-		"timeout":    r.text(&f.Timeout),
-		"retries":    r.text(&f.Retries),
-		"no_retries": r.flag(&f.NoRetries),
-		"pitfalls":   r.texts(&f.Pitfalls),
-		"sources":    r.texts(&f.Sources),
+		"vendor":          r.text(&f.Vendor),
+		"category":        r.word(&f.Category, "payment", "subscription", "logistics", "platform", "generic"),
+		"sure":            r.word(&f.Sure, "verified", "partly", "unverified"),
+		"timeout":         r.text(&f.Timeout),
+		"retries":         r.text(&f.Retries),
+		"no_retries":      r.flag(&f.NoRetries),
+		"pitfalls":        r.texts(&f.Pitfalls),
+		"sources":         r.texts(&f.Sources),
+		"example_variant": r.text(&f.ExampleVariant),
 		"checked": func(n node) {
 			r.object(n, map[string]func(node){"date": r.text(&f.Checked), "against": r.texts(&f.CheckedAgainst)})
 			if _, err := time.Parse(time.DateOnly, f.Checked); err != nil || len(f.CheckedAgainst) == 0 {

@@ -6,10 +6,11 @@ facts:
   vendor: Flutterwave
   category: payment
   sure: partly
+  example_variant: v3-every-event
   timeout: 60s (reported)
   retries: only if that is enabled in the dashboard, with 3 attempts 30 min apart (reported)
   pitfalls:
-    - In v3, the hash doesn't protect the body.
+    - "Detail: In v3, the hash doesn't protect the body."
     - Fetch the transaction from the API before you fulfil an order.
     - A charge is ordered with its refunds.
     - >-

@@ -7,6 +7,7 @@ facts:
   vendor: GitLab
   category: platform
   sure: verified
+  example_variant: signing-token
   timeout: 10s on gitlab.com
   retries: >-
     GitLab usually doesn't retry. 4 failures in a row disable the webhook for a minute and then for longer, and 40

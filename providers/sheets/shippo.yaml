@@ -6,6 +6,7 @@ facts:
   vendor: Shippo
   category: logistics
   sure: partly
+  example_variant: hmac-by-shipment
   timeout: 3s
   retries: >-
     twice, but not after most 4xx responses (reported), so a wrong secret loses events. Fetch the trackers from the API

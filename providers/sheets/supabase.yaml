@@ -8,6 +8,7 @@ facts:
   vendor: Supabase
   category: platform
   sure: partly
+  example_variant: db-webhook-header
   timeout: as configured for the webhook; about 5s for Auth Hooks (reported)
   retries: >-
     Supabase doesn't retry for Database Webhooks, so compare with the table regularly. Auth Hooks get up to 3 attempts

@@ -1,6 +1,7 @@
 package sheets
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,7 +34,7 @@ func newProviderSection(catalog *providers.Catalog, p *providers.Provider) (prov
 	}
 	source := inbox.Source{Provider: p.Name}
 	if _, hasDefault := p.Variant(""); !hasDefault {
-		source.Variant = exampleVariant(p)
+		source.Variant = cmp.Or(p.Facts.ExampleVariant, p.Variants[0].Name)
 	}
 	plan, err := connect.Choose(catalog, source)
 	if err != nil {
@@ -66,21 +67,6 @@ func urlNotes(catalog *providers.Catalog, p *providers.Provider) (notes []string
 	}
 	slices.Sort(notes)
 	return notes
-}
-
-// exampleVariant returns the variant for the command of a provider without a default. It prefers one whose answer
-// decides nothing, and among those one with a signed body.
-func exampleVariant(p *providers.Provider) string {
-	drawback := func(v providers.Variant) int {
-		switch {
-		case v.Decisions != "":
-			return 2
-		case v.Unsigned:
-			return 1
-		}
-		return 0
-	}
-	return slices.MinFunc(p.Variants, func(a, b providers.Variant) int { return drawback(a) - drawback(b) }).Name
 }
 
 // connectLine returns the command for a plan. It names the variant if it must.
