@@ -30,7 +30,7 @@ const (
 	FailureUnfit         FailureKind = "unfit"          // the message doesn't fit the handler's queue
 	FailureStatedAnswer  FailureKind = "stated_answer"  // the body of a 200 says that the app has failed
 	FailureUnclearAnswer FailureKind = "unclear_answer" // the body of a 200 states neither a success nor a failure
-	FailureWrongAnswer   FailureKind = "wrong_answer"   // one of the last two, in an attempt that is stored without a cause
+	FailureWrongAnswer   FailureKind = "wrong_answer"   // one of the last two, in an attempt without a stored cause
 )
 
 // Encode returns the cause as JSON, or "" for the zero value.
