@@ -49,7 +49,8 @@ func (d *jsonText) index(dec *JSONDecoder) bool {
 		return true
 	}
 
-	start, covered := dec.Offset()-1, d.covered
+	start := dec.Offset() - 1
+	covered := d.covered
 	for dec.More() {
 		if !d.index(dec) {
 			return false
