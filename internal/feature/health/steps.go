@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/alert"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
@@ -64,5 +63,5 @@ func nextSteps(commands []string) string {
 		steps = append(steps, command)
 	}
 
-	return alert.StepsLead + "`" + strings.Join(steps, "`, then `") + "`."
+	return " Next steps: `" + strings.Join(steps, "`, then `") + "`."
 }

@@ -54,7 +54,7 @@ const dryRun = "inboxd replay --handler books --out-of-order --dry-run"
 
 func TestStepsOutlastALongText(t *testing.T) {
 	t.Parallel()
-	text := "The cause. " + strings.Repeat(alerttest.Hostile, 200) + StepsLead + "`" + dryRun + "`."
+	text := "The cause. " + strings.Repeat(alerttest.Hostile, 200) + " Next steps: `" + dryRun + "`."
 	for _, format := range alerttest.Formats {
 		fake := alerttest.New(t, format)
 		send(t, format, fake, console, Notice{ID: "x/1/1", Type: incidentOpened, Handler: "books", Text: text})
@@ -65,6 +65,17 @@ func TestStepsOutlastALongText(t *testing.T) {
 		}
 		if got := fake.Shown()[0].Text; strings.Count(got, dryRun) != want || strings.Count(got, "The cause.") != want {
 			t.Errorf("%s shows %q, want the cause and the command", format, got)
+		}
+	}
+}
+
+func TestOnlyTheStepsOutlastAQuotedBacktick(t *testing.T) {
+	t.Parallel()
+	const steps = " Next steps: `inboxd lookup a.b`, then `" + dryRun + "`."
+	for _, quoted := range []string{"", "`", "`a.b`", "` `x` `", "`.", "``"} {
+		text := "The cause: " + strings.Repeat("word "+quoted, 300) + "." + steps
+		if got := fit(text, 300, nil); !strings.HasPrefix(got, "The cause: ") || !strings.HasSuffix(got, " …"+steps) {
+			t.Errorf("with %q in the error, the text is %q", quoted, got)
 		}
 	}
 }

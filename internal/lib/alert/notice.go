@@ -21,10 +21,6 @@ type Notice struct {
 	Discarded   int64  `json:"discarded"`    // the deliveries that were discarded with the incident's handler
 }
 
-// StepsLead begins the last sentences of a text, which have the commands for the operator. If a text is too long for a
-// service, the part before them is cut.
-const StepsLead = " Next steps: "
-
 // TypeTest is the type of the notice that a ping sends.
 const TypeTest = "inboxd.ping"
 

@@ -31,15 +31,18 @@ func fit(text string, limit int, escape *strings.Replacer) string {
 	}
 }
 
+// endWithCode matches the last sentence of a text if it has code, such as the commands for the operator.
+var endWithCode = regexp.MustCompile("[^.?`]{0,40}(?:`[^`]*`[^.?`]{0,40})+\\.$")
+
 // shorten returns about keep bytes of text. The steps at its end stay, if they leave room for the cause.
 func shorten(text string, keep int) string {
 	if len(text) <= keep {
 		return text
 	}
 
-	steps := ""
-	if at := strings.LastIndex(text, StepsLead); at >= 0 && len(text)-at <= keep*2/3 {
-		steps = text[at:]
+	steps := endWithCode.FindString(text)
+	if len(steps) > keep*2/3 {
+		steps = ""
 	}
 	head := strings.ToValidUTF8(text[:keep-len(steps)], "")
 
