@@ -38,6 +38,7 @@ type listsRun struct {
 	median, slowest float64 // milliseconds
 	items           int     // -1 if the response is not a list
 	next            bool    // the list has another page
+	page            int     // of a list, from 1
 
 	path string // request path with its cursor; empty if it is not an API request
 }
@@ -130,7 +131,7 @@ func listsFigures(runs []listsRun) []figure {
 		if slices.Contains(overviewPaths, run.name) {
 			overview += run.median
 		}
-		if strings.Contains(run.name, deliveredFrom) && !strings.Contains(run.name, ", page ") {
+		if strings.Contains(run.name, deliveredFrom) && run.page == 1 {
 			delivered = max(delivered, run.median)
 		}
 		switch run.name {
@@ -367,6 +368,7 @@ func (cmd *listsCommand) measureList(ctx context.Context, base, path, token stri
 				return nil, err
 			}
 			run.path = next
+			run.page = page
 			run.items = len(list.Items)
 			run.next = list.Next != ""
 			if list.Items == nil {

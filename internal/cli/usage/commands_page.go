@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -186,13 +187,7 @@ takes precedence. If settings are invalid, the server lists all errors and does 
 with commas. Write durations like ` + "`1m30s`" + `.
 `)
 	for _, group := range flagGroups(serve) {
-		title := group.title
-		switch title {
-		case "Required flags":
-			title = "Required"
-		case "Flags":
-			title = "General"
-		}
+		title := cmp.Or(group.heading, group.title)
 		fmt.Fprintf(&page, "\n## %s\n\n| flag | environment | default | description |\n|---|---|---|---|\n", title)
 		for _, flag := range group.flags {
 			value := defaultOf(serve, flag)

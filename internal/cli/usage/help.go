@@ -340,8 +340,9 @@ func leaves(node *kong.Node) []*kong.Node {
 }
 
 type flagGroup struct {
-	title string
-	flags []*kong.Flag
+	title   string
+	heading string // on the page of the settings, if that isn't the title
+	flags   []*kong.Flag
 }
 
 // connectionFlags are shared by many commands, so help pages list them last.
@@ -349,7 +350,7 @@ var connectionFlags = []string{"api", "profile", "token", "json"}
 
 // flagGroups orders a command's flags: required flags, optional flags, then connection flags.
 func flagGroups(node *kong.Node) (groups []flagGroup) {
-	groups = []flagGroup{{title: "Required flags"}, {title: "Flags"}}
+	groups = []flagGroup{{title: "Required flags", heading: "Required"}, {title: "Flags", heading: "General"}}
 	last := flagGroup{title: "Connection and output"}
 	for _, flag := range node.Flags {
 		own := !slices.Contains(connectionFlags, flag.Name)
