@@ -282,6 +282,7 @@ type Holder struct {
 	Name string        // the session's application and process id, or the transaction's or slot's name
 	Age  int64         // the number of transactions started since its snapshot
 	Open time.Duration // how long its transaction has been open; 0 if unknown
+	PID  int           // the session's process id; 0 for the other kinds
 }
 
 // Horizon describes which dead rows VACUUM can remove.

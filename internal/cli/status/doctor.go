@@ -211,7 +211,7 @@ func (cmd *DoctorCommand) explain(err error) inbox.Finding {
 		f.Problem = "inboxd's API can't be reached: " + reason + "."
 		f.Effect = "If no instance is running, providers get no response and nothing is delivered. If an instance " +
 			"runs at another address, set INBOXD_API to its URL."
-		f.Commands = []string{plainServe}
+		f.Commands = []string{inbox.ServePlain.Command()}
 		if !failed { // the connection was accepted, or packets are dropped
 			f.Effect += " An instance without a spool doesn't answer until --migrate and --apply have ended, so " +
 				"read its log before you start another."

@@ -8,10 +8,9 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/shell"
 )
-
-const plainServe = "inboxd serve"
 
 // settingsFile returns the settings file of the installation that doctor examines, or "" if it knows none.
 func (cmd *DoctorCommand) settingsFile(c *cli.IO) string {
@@ -34,13 +33,15 @@ func servesAPI(path, apiURL string) bool {
 func adviseSettingsFile(f *client.Finding, path string) {
 	if f.Kind == "no_sealing_key" && namesKey(path) { // a new key couldn't decrypt the stored secrets
 		f.Effect = "It can't store or read secrets. Restart it with the settings in " + path + ", which have the key."
-		f.Commands = []string{plainServe}
+		f.Commands = []string{inbox.ServePlain.Command()}
 	}
 	for i, command := range f.Commands {
-		if command == plainServe && path == cli.PackageFile {
+		switch step, isServe := inbox.ServeOf(command); {
+		case !isServe:
+		case step == inbox.ServePlain && path == cli.PackageFile:
 			f.Commands[i] = "systemctl restart inboxd"
-		} else if flags, ok := strings.CutPrefix(command, plainServe); ok {
-			f.Commands[i] = plainServe + " " + shell.Flag("--env-file", path) + flags
+		default:
+			f.Commands[i] = step.Command(shell.Flag("--env-file", path))
 		}
 	}
 }

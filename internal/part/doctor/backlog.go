@@ -35,7 +35,7 @@ func (v *verdict) backlog(s *inbox.Source, b *health.Backlog, countError string)
 		v.unmeasured(s, b.CountedAt, countError)
 	case health.Unwatched:
 		v.report(severityWarning, kinds.unmeasured, about+"has a backlog, and no instance is monitoring its progress",
-			waits).addCommand("inboxd serve --roles processor")
+			waits).addCommand(inbox.ServeProcessor.Command())
 	case health.Stalled:
 		f := v.report(severityError, kinds.stalled,
 			fmt.Sprintf("%sis stalled: its backlog hasn't moved for %s", about, rounded(v.Waited)),

@@ -3,7 +3,6 @@ package doctor
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -179,7 +178,7 @@ func (e *examination) system(s *inbox.System) {
 	if !s.Leader.ExpiresAt.After(s.At) {
 		e.report(severityError, "no_leader", "No inboxd instance with the role processor is running.",
 			"Nothing is delivered, and no partitions are created for future days. If one does run, it can't write "+
-				"to the database, which may be full.", "inboxd serve --roles processor")
+				"to the database, which may be full.", inbox.ServeProcessor.Command())
 	}
 	for _, t := range s.Tables {
 		if len(t.Partitions) > 0 && t.Until.Before(s.At.Add(minPartitionsAhead)) {
@@ -209,19 +208,15 @@ func (e *examination) system(s *inbox.System) {
 	}
 }
 
-var sessionPID = regexp.MustCompile(`pid (\d+)$`)
-
 // releaseSnapshot returns the commands that release an old snapshot.
 func releaseSnapshot(h *inbox.Holder) []string {
-	switch pid := sessionPID.FindStringSubmatch(h.Name); {
-	case h.Kind == "prepared transaction":
+	switch h.Kind {
+	case "prepared transaction":
 		return []string{psql("ROLLBACK PREPARED " + quoteLiteral(h.Name))}
-	case h.Kind == "replication slot":
+	case "replication slot":
 		return []string{dropSlot(h.Name)}
-	case pid != nil:
-		return []string{psql("SELECT pg_terminate_backend(" + pid[1] + ")")}
 	}
-	return nil
+	return []string{psql(fmt.Sprintf("SELECT pg_terminate_backend(%d)", h.PID))}
 }
 
 // growth reports a source whose messages are never removed. PostgreSQL can't report free disk space, so the finding

@@ -57,7 +57,7 @@ func (e *examination) secrets(ctx context.Context, store Store) {
 		e.report(severityWarning, "no_sealing_key", "The instance has no key for encrypting secrets.",
 			"No secret can be stored, so most sources and handlers can't be registered. If the setup has written a "+
 				"file, restart the instance with --env-file and that file. Otherwise create a key and keep a copy of it.",
-			"export INBOXD_SECRET_KEYS=$(inboxd secrets key)", "inboxd serve")
+			"export INBOXD_SECRET_KEYS=$(inboxd secrets key)", inbox.ServePlain.Command())
 	}
 	if plain, err := store.PlainSecrets(ctx); err != nil {
 		e.checkFailed("the encryption state of the secrets", err)
@@ -82,7 +82,7 @@ func (e *examination) listener(sources []*inbox.Source, stats *inbox.Stats) {
 			e.report(severityWarning, "listener_hidden",
 				"The public listener accepts requests only from this machine, and no public URL is configured.",
 				"Providers can't reach the listener. The source "+s.Name+" hasn't received a message yet.",
-				"inboxd serve --public-url URL").Source = s.Name
+				inbox.ServePublic.Command()).Source = s.Name
 			return
 		}
 	}

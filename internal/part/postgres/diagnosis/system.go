@@ -57,18 +57,18 @@ ORDER BY p.relname IS NOT NULL, c.relname`
 	// readOldest finds the holder of this database's oldest snapshot, other than this session. It omits the query text,
 	// which may contain a payload.
 	readOldest = `
-SELECT kind, name, age, coalesce(open, '0')
+SELECT kind, name, age, coalesce(open, '0'), pid
 FROM (
     SELECT 'session' AS kind, concat_ws(' ', nullif(application_name, ''), 'pid ' || pid) AS name,
-           greatest(age(backend_xmin), age(backend_xid)) AS age, now() - xact_start AS open
+           greatest(age(backend_xmin), age(backend_xid)) AS age, now() - xact_start AS open, pid
     FROM pg_stat_activity
     WHERE pid <> pg_backend_pid() AND (backend_xmin IS NOT NULL OR backend_xid IS NOT NULL)
       AND (datname = current_database() OR datname IS NULL) AND backend_type <> 'autovacuum worker'
     UNION ALL
-    SELECT 'prepared transaction', gid, age(transaction), now() - prepared
+    SELECT 'prepared transaction', gid, age(transaction), now() - prepared, 0
     FROM pg_prepared_xacts WHERE database = current_database()
     UNION ALL
-    SELECT 'replication slot', slot_name, age(xmin), NULL
+    SELECT 'replication slot', slot_name, age(xmin), NULL, 0
     FROM pg_replication_slots WHERE xmin IS NOT NULL -- catalog_xmin affects only system tables
 ) AS h
 ORDER BY age DESC, open DESC NULLS LAST LIMIT 1`
