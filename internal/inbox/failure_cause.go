@@ -44,5 +44,6 @@ func (c FailureCause) Encode() string {
 	return string(text)
 }
 
-// TooOld precedes the error of a delivery that was parked because of the handler's MaxAge.
+// TooOld precedes the error of a delivery that was parked because of the handler's MaxAge. Erasure must find it in
+// stored errors, so the words can't change.
 const TooOld = "too old for another attempt; "

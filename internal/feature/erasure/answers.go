@@ -40,7 +40,8 @@ ORDER BY length(e.error) DESC`
 // answerError is an error that can contain a part of a handler's answer.
 type answerError struct{ Handler, Text string }
 
-var responseStatus = regexp.MustCompile(`^answered \d+`)
+// responseStatus is the start of a stored error whose attempt got a response.
+var responseStatus = regexp.MustCompile(`^answered \d{3}\b`)
 
 // erased returns what remains of the error: at most the status of the response.
 func (a *answerError) erased() string {

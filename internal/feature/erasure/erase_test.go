@@ -180,6 +180,23 @@ VALUES (0, $1, 'books', 'critical', '', 'It is failing: ' || $2 || '.', 1, now()
 	f.CheckClean(t)
 }
 
+// TestEraseTooOldAnswer: stored errors begin with these words, and the breaker has the error without them.
+func TestEraseTooOldAnswer(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	id := f.MustInsert(t, f.personal("a"))[0].ID
+	answer := quoting(storetest.Permanent(f.MustClaim(t, 1)[0]))
+	open := []inbox.OpenBreaker{{HandlerID: f.HandlerID, Reason: answer.Error}}
+	answer.Error = "too old for another attempt; " + answer.Error
+	f.MustRecord(t, answer)
+	if _, err := f.ReportBreakers(t.Context(), storetest.Owner, open); err != nil {
+		t.Fatal(err)
+	}
+
+	f.erase(t, id, true)
+	f.wantCustomerIn(t)
+}
+
 // TestEraseOtherBodies: the erasure covers all bodies under the id, whichever of the messages the operator names.
 func TestEraseOtherBodies(t *testing.T) {
 	t.Parallel()

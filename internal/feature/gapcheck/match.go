@@ -22,6 +22,7 @@ var errForeignList = setupError{errors.New("the provider's list has none of the 
 	"account, mode and endpoint, and that the list covers this kind of event")}
 
 const (
+	// unmatchedNote is removed from a stored note, so its words can't change.
 	unmatchedNote = "No webhook of the source has been found in the list yet, so the list proves nothing."
 
 	unmatchedProblem = "no webhook of the source has been found in the list yet, so the list may be another " +

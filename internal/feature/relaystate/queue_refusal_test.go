@@ -57,4 +57,9 @@ func TestQueueRefusal(t *testing.T) {
 	want("after a change", "")
 	must(refusals.SaveQueueRefusal(ctx, source, cause))
 	want("after a report of the former reader", "")
+
+	f.Exec(t, `UPDATE queue_state SET problem = 'messages were refused, and none has been stored since: ' || $1`, cause)
+	_, err = f.SaveQueueState(ctx, source.ID, inbox.QueueState{})
+	must(err)
+	want("after a refusal that 0.4.7 has stored, and a count", cause)
 }
