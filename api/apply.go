@@ -284,7 +284,8 @@ func (a *applier) declare(kind, path string, text json.RawMessage) error {
 	name, _ := fields["name"].(string)
 	object := inbox.Object{Kind: kind, Name: name}
 	if first, ok := a.declared[object]; ok {
-		return invalid("name", "is also the name of "+first)
+		repeated := FieldError{Field: "name", Detail: "is also the name of " + first, SameAs: &first}
+		return &apiError{kind: ProblemInvalid, fields: []FieldError{repeated}}
 	}
 	if inbox.IsName(name) {
 		a.declared[object] = path
@@ -316,7 +317,8 @@ func (a *applier) refuse(path string, err error) error {
 	}
 	refusal := &apiError{kind: e.kind, override: e.override}
 	for _, f := range e.fields {
-		refusal.fields = append(refusal.fields, FieldError{Field: path + "." + f.Field, Detail: f.Detail})
+		f.Field = path + "." + f.Field
+		refusal.fields = append(refusal.fields, f)
 	}
 	if e.fields == nil {
 		refusal.fields = []FieldError{{Field: path, Detail: cmp.Or(e.detail, problems[e.kind].title)}}

@@ -22,7 +22,8 @@ func limitErrors(all []FieldError) (shown []FieldError) {
 			shown[len(shown)-1].Detail += omitted(len(all) - len(shown))
 			break
 		}
-		e = FieldError{Field: shortened(e.Field, maxFieldBytes), Detail: shortened(e.Detail, maxDetailBytes)}
+		e.Field = shortened(e.Field, maxFieldBytes)
+		e.Detail = shortened(e.Detail, maxDetailBytes)
 		shown = append(shown, e)
 		size += len(e.Field) + len(e.Detail)
 	}

@@ -20,7 +20,7 @@ const (
 // advisedRule returns the settings for the answer that a sheet's notes give.
 func advisedRule(t *testing.T, provider string) string {
 	p, _ := embedded(t).Provider(provider)
-	notes := strings.Join(p.Facts.Pitfalls, " ")
+	notes := strings.Join(p.Facts.Notes(), " ")
 	var settings json.RawMessage
 	err := json.NewDecoder(strings.NewReader(notes[max(strings.Index(notes, `{"answer"`), 0):])).Decode(&settings)
 	if err != nil {

@@ -82,13 +82,13 @@
 // A sheet has these keys:
 //
 //	name, about       the provider's name, and one or two lines on how an operator sets it up
-//	facts             shown in docs/providers.md: vendor, timeout, retries, pitfalls, sources,
-//	                  category (payment, subscription, logistics, platform, generic), sure (verified, partly,
-//	                  unverified), checked (date and against: when the sheet was read against all of the vendor's
-//	                  notifications, and the documents and libraries that were read). retries continues the sentence
-//	                  "The vendor retries", unless it begins with a capital. With no_retries: true, a source warns of
-//	                  settings that refuse requests. The page omits a pitfall that begins with "Detail: ". Without a
-//	                  default, its command names example_variant
+//	facts             shown in docs/providers.md: vendor, timeout, retries (in whole sentences), missed (what becomes
+//	                  of an event after the last retry, or how to get it), pitfalls, sources, category (payment,
+//	                  subscription, logistics, platform, generic), sure (verified, partly, unverified), checked (date
+//	                  and against: when the sheet was read against all of the vendor's notifications, and the documents
+//	                  and libraries that were read). details are lesser pitfalls, which that page omits. Without a
+//	                  default, its command names example_variant. With no_retries: true, a source warns of settings
+//	                  that refuse requests
 //	variants          for each name, the keys in which this signature scheme differs from the sheet. A variant with
 //	                  replaces: NAME overrides that earlier variant. NAME still works, but is no longer listed
 //	default           the variant of a new source that names none; no other variant should replace it. A source has

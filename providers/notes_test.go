@@ -19,11 +19,11 @@ func TestNotesOnPayments(t *testing.T) {
 	for _, name := range catalog.Names() {
 		p, _ := catalog.Provider(name)
 		for _, subject := range subjects[name] {
-			if !strings.Contains(strings.Join(p.Facts.Pitfalls, " "), subject) {
+			if !strings.Contains(strings.Join(p.Facts.Notes(), " "), subject) {
 				t.Errorf("%s has no note with %q", name, subject)
 			}
 		}
-		for _, note := range p.Facts.Pitfalls {
+		for _, note := range p.Facts.Notes() {
 			if at := strings.Index(note, `{"ordering_key"`); at >= 0 && strings.Contains(note, "attempts to pay") {
 				wantAccepted(t, catalog, p, note[at:])
 			}
@@ -71,7 +71,7 @@ func TestAdvisedOrderingKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		p, _ := embedded(t).Provider(test.provider)
-		_, advised, _ := strings.Cut(strings.Join(p.Facts.Pitfalls, " "), "use the settings ")
+		_, advised, _ := strings.Cut(strings.Join(p.Facts.Notes(), " "), "use the settings ")
 		if err := json.NewDecoder(strings.NewReader(advised)).Decode(&source.Settings); err != nil {
 			t.Fatal(err)
 		}

@@ -78,7 +78,9 @@ type Facts struct {
 	Sure     string   `json:"sure"`              // checked against the vendor: verified, partly or unverified
 	Timeout  string   `json:"timeout,omitempty"` // how long the vendor waits for an answer
 	Retries  string   `json:"retries,omitempty"` // when the vendor retries, and when it gives up
+	Missed   string   `json:"missed,omitempty"`  // what becomes of an event after that, or how to get it
 	Pitfalls []string `json:"pitfalls,omitempty"`
+	Details  []string `json:"details,omitempty"` // lesser pitfalls, which docs/providers.md omits
 	Sources  []string `json:"sources,omitempty"` // where the facts come from
 
 	// NoRetries means that the vendor usually doesn't send a request again after a 503.
@@ -92,6 +94,9 @@ type Facts struct {
 	CheckedAgainst []string `json:"checked_against,omitempty"`
 }
 
+// Notes returns the pitfalls, and then the details.
+func (f *Facts) Notes() []string { return slices.Concat(f.Pitfalls, f.Details) }
+
 func (f *Facts) members(r *reader) map[string]func(node) {
 	return map[string]func(node){
 		"vendor":          r.text(&f.Vendor),
@@ -100,7 +105,9 @@ func (f *Facts) members(r *reader) map[string]func(node) {
 		"timeout":         r.text(&f.Timeout),
 		"retries":         r.text(&f.Retries),
 		"no_retries":      r.flag(&f.NoRetries),
+		"missed":          r.text(&f.Missed),
 		"pitfalls":        r.texts(&f.Pitfalls),
+		"details":         r.texts(&f.Details),
 		"sources":         r.texts(&f.Sources),
 		"example_variant": r.text(&f.ExampleVariant),
 		"checked": func(n node) {

@@ -158,7 +158,7 @@ func checkOrder(t *testing.T, p *providers.Provider, s story) {
 	saysSo := func(pitfall string) bool {
 		return strings.Contains(pitfall, "n't ordered") && !strings.HasPrefix(pitfall, "Detail: ")
 	}
-	if len(s.Unordered) > 0 && !slices.ContainsFunc(p.Facts.Pitfalls, saysSo) {
+	if len(s.Unordered) > 0 && !slices.ContainsFunc(p.Facts.Notes(), saysSo) {
 		t.Error(`no pitfall of the sheet says which events "aren't ordered"`)
 	}
 }

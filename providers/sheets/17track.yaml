@@ -4,7 +4,7 @@ facts:
   vendor: 17TRACK
   category: logistics
   sure: partly
-  retries: a few times, reportedly 3, about 10 min apart
+  retries: 17TRACK retries a few times, reportedly 3, about 10 min apart.
   pitfalls:
     - The access key also gives access to the API.
     - Each push contains the whole history of a parcel.

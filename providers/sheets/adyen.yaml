@@ -8,7 +8,9 @@ facts:
   category: payment
   sure: verified
   timeout: 10s
-  retries: 3 times quickly, then every 2 min to 8 h for up to 30 days. Any failure blocks the endpoint's later events
+  retries: >-
+    Adyen retries 3 times quickly, then every 2 min to 8 h for up to 30 days. Any failure blocks the endpoint's later
+    events.
   pitfalls:
     - The key is hex and belongs to one webhook; test and live have different values.
     - A payment may fail and then succeed under the same pspReference.
@@ -32,11 +34,9 @@ facts:
       If your webhook still needs the answer [accepted], your app may report a failure with 200. To retry those events,
       connect with the settings {"answer": {"accepted": [{"value": "{trim:body}", "matches":
       "(?s).*[[]accepted].*"}], "accepted_text": "a text that contains [accepted]"}}.
-    - >-
-      Detail: Adyen doesn't sign REPORT_AVAILABLE and some other event codes.
-    - >-
-      Detail: The dispute webhooks of balance platforms have no event time. The classic platforms' fund transfers have
-      no key.
+  details:
+    - Adyen doesn't sign REPORT_AVAILABLE and some other event codes.
+    - The dispute webhooks of balance platforms have no event time. The classic platforms' fund transfers have no key.
   checked:
     date: 2026-12-26
     against:

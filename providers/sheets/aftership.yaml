@@ -7,7 +7,7 @@ facts:
   vendor: AfterShip
   category: logistics
   sure: verified
-  retries: AfterShip makes up to 14 attempts, at intervals that double from 1 min
+  retries: AfterShip makes up to 14 attempts, at intervals that double from 1 min.
   pitfalls:
     - The URL's port must be 80, 443 or 8080.
     - >-

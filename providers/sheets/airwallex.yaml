@@ -6,7 +6,7 @@ facts:
   vendor: Airwallex
   category: payment
   sure: verified
-  retries: with backoff for about three days, until it gets a 200
+  retries: Airwallex retries with backoff for about three days, until it gets a 200.
   pitfalls:
     - Airwallex signs only after you have viewed the secret key. Earlier requests are refused.
     - Test events from the web app are signed with a separate key (reported), and are refused.
@@ -17,9 +17,8 @@ facts:
       subscription and its invoices.
     - >-
       Remote authorization of issued cards expects your decision in the answer, so keep it at the app's own URL.
-    - >-
-      Detail: Some documented events, such as those of balances and accounts, have no created_at. They may have no
-      event time.
+  details:
+    - Some documented events, such as those of balances and accounts, have no created_at. They may have no event time.
   sources: [airwallex.com/docs/developer-tools/webhooks, "@airwallex/node-sdk"]
 
 variants:

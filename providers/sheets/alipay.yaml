@@ -7,7 +7,7 @@ facts:
   vendor: Alipay (支付宝)
   category: payment
   sure: verified
-  retries: 7 times within about 25 h
+  retries: Alipay retries 7 times within about 25 h.
   pitfalls:
     - Don't enter your application's public key. It can't verify Alipay's requests.
     - One payment may produce both TRADE_SUCCESS and TRADE_FINISHED.
@@ -16,12 +16,12 @@ facts:
     - >-
       URL-encode passback_params when you create a payment. Otherwise a value that names one of Alipay's fields, such
       as uid=1&out_trade_no=7, can get the notification refused.
+  details:
     - >-
-      Detail: A notify_id becomes invalid when inboxd has answered. An older app that checks it with notify_verify
-      must verify only the signature instead.
-    - >-
-      Detail: The retries follow after 4 min, 10 min, 10 min, 1 h, 2 h, 6 h and 15 h.
-    - "Detail: Messages to the application gateway (msg_method) have no event time."
+      A notify_id becomes invalid when inboxd has answered. An older app that checks it with notify_verify must verify
+      only the signature instead.
+    - The retries follow after 4 min, 10 min, 10 min, 1 h, 2 h, 6 h and 15 h.
+    - Messages to the application gateway (msg_method) have no event time.
   sources: [alipay-sdk for Node.js, opendocs.alipay.com]
 
 variants:

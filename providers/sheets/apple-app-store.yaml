@@ -8,7 +8,7 @@ facts:
   category: subscription
   sure: verified
   timeout: a few seconds (reported)
-  retries: 5 times, 1 h to 72 h apart, but not in the sandbox
+  retries: Apple App Store retries 5 times, 1 h to 72 h apart, but not in the sandbox.
   pitfalls:
     - >-
       An app without a sandbox URL also gets the sandbox's notifications, such as those of TestFlight, at its production

@@ -7,7 +7,7 @@ facts:
   vendor: Auth0
   category: platform
   sure: partly
-  retries: for an unknown time, and pauses a stream that keeps failing (reported)
+  retries: Auth0 retries for an unknown time, and pauses a stream that keeps failing (reported).
   pitfalls:
     - The format JSON Lines can't be split, and has no type.
     - A request may contain several log entries. With items.split, each is a separate message.

@@ -6,7 +6,9 @@ facts:
   vendor: Authorize.net
   category: payment
   sure: partly
-  retries: 10 times, at intervals of 3 min, then 8 h, then 48 h, and then disables the webhook (reported)
+  retries: >-
+    Authorize.net retries 10 times, at intervals of 3 min, then 8 h, then 48 h, and then disables the webhook
+    (reported).
   pitfalls:
     - A notification contains only a summary. Fetch the transaction from the API.
     - Deleting a customer profile also deletes its payment profiles, without notifications for them.
@@ -18,12 +20,10 @@ facts:
       order's number as invoiceNumber, and use the settings {"ordering_key": ["{json:payload.invoiceNumber}",
       "{json:payload.entityName}/{json:payload.id}"]}. A notification without that number may then overtake its
       transaction's other events.
-    - >-
-      Detail: The key looks like hex, but is used as text. Only the hashes of transaction responses decode it.
-    - >-
-      Detail: Authorize.net accepts only the status 200 (reported).
-    - >-
-      Detail: The scheme was checked against a captured notification and its key, not against Authorize.net's code.
+  details:
+    - The key looks like hex, but is used as text. Only the hashes of transaction responses decode it.
+    - Authorize.net accepts only the status 200 (reported).
+    - The scheme was checked against a captured notification and its key, not against Authorize.net's code.
   sources: [developer.authorize.net/api/reference/features/webhooks, stymiee/authnetjson]
 
 secrets:

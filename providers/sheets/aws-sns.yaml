@@ -9,9 +9,8 @@ facts:
   category: platform
   sure: verified
   timeout: 15s
-  retries: >-
-    3 times, 20 s apart, unless the topic has another policy. It then drops the message, or moves it to a dead-letter
-    queue if there is one.
+  retries: Amazon SNS retries 3 times, 20 s apart, unless the topic has another policy.
+  missed: It then drops the message, or moves it to a dead-letter queue if there is one.
   pitfalls:
     - >-
       Anyone can create a topic and subscribe your URL to it, with valid signatures. Only the ARN identifies your

@@ -9,10 +9,12 @@ facts:
   category: platform
   sure: partly
   timeout: 30s
-  retries: for 24 h or 30 attempts, 10 s to 12 h apart. It then drops the event, unless dead-lettering is set up.
+  retries: Azure Event Grid retries for 24 h or 30 attempts, 10 s to 12 h apart.
+  missed: It then drops the event, unless dead-lettering is set up.
   pitfalls:
-    - "Detail: The token authenticates the sender, but not the body."
     - Use a custom header. Event Grid omits an Authorization header that it doesn't accept.
+  details:
+    - The token authenticates the sender, but not the body.
   sources: [learn.microsoft.com, cloudevents/spec]
 
 variants:

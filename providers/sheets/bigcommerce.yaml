@@ -7,15 +7,17 @@ facts:
   vendor: BigCommerce
   category: platform
   sure: verified
-  retries: 11 times within 48 h, and then deactivates the webhook. Many failures pause all URLs of the domain for 3 min
+  retries: >-
+    BigCommerce retries 11 times within 48 h, and then deactivates the webhook. Many failures pause all URLs of the
+    domain for 3 min.
   pitfalls:
     - A message contains only ids, so a handler must fetch the changed object.
     - Webhooks are deleted with the API account that created them.
     - >-
       The variants that end in by-order order an order's transactions, shipments and refunds with it, line items with
       their cart, and addresses with their customer. A cart and an order's metafields aren't ordered with the order.
-    - >-
-      Detail: An event about several price lists or records has no ordering key.
+  details:
+    - An event about several price lists or records has no ordering key.
   sources: [bigcommerce/docs]
   checked:
     date: 2026-12-26

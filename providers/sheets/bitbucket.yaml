@@ -7,11 +7,11 @@ facts:
   category: platform
   sure: partly
   timeout: 10s
-  retries: up to twice after a server error or a timeout (reported)
+  retries: Bitbucket retries up to twice after a server error or a timeout (reported).
   pitfalls:
     - Each Data Center server counts its own ids. If several send to one source, add ?server=NAME to the URL of each.
-    - >-
-      Detail: Without a secret Bitbucket doesn't sign, and all requests are refused.
+  details:
+    - Without a secret Bitbucket doesn't sign, and all requests are refused.
   sources: [support.atlassian.com]
 
 secrets:

@@ -7,7 +7,7 @@ facts:
   category: payment
   sure: partly
   timeout: 30s (reported)
-  retries: hourly for 24 h, or for 3 h in the sandbox (reported)
+  retries: Braintree retries hourly for 24 h, or for 3 h in the sandbox (reported).
   pitfalls:
     - To change the API key, create a new pair, enter both of its keys here, and only then delete the old pair.
     - Notifications may arrive in any order. Compare their timestamps.

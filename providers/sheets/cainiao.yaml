@@ -7,8 +7,8 @@ facts:
   pitfalls:
     - Requests of an app that is set to GBK are refused, because it signs other bytes.
     - The content differs for each msg_type. Messages without mailNo aren't ordered, and none has an event time.
-    - >-
-      Detail: Only the content is signed, not the message's type.
+  details:
+    - Only the content is signed, not the message's type.
   sources: [Alibaba's help on LINK's error S02]
 
 variants:

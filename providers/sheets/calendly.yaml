@@ -6,7 +6,7 @@ facts:
   vendor: Calendly
   category: platform
   sure: partly
-  retries: with backoff for up to 24 h, and then disables the subscription (reported)
+  retries: Calendly retries with backoff for up to 24 h, and then disables the subscription (reported).
   pitfalls:
     - Rescheduling produces a cancellation and a new event, in any order.
   sources: [developer.calendly.com]

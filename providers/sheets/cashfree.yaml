@@ -7,7 +7,9 @@ facts:
   vendor: Cashfree Payments
   category: payment
   sure: verified
-  retries: after 2, 10 and 30 minutes, unless changed in the dashboard; payouts have their own schedule
+  retries: >-
+    Cashfree Payments retries after 2, 10 and 30 minutes, unless changed in the dashboard; payouts have their own
+    schedule.
   pitfalls:
     - Enter the secrets of all active API keys, and add a new one before the old one expires.
     - Requests of any age are accepted unless you set timestamp.tolerance, because retries may keep their timestamp.
@@ -18,8 +20,8 @@ facts:
       Two merchants may use the same order references. If several send to one source, add ?merchant=NAME to the URL of
       each.
     - A subscription's refund doesn't name the subscription, so it isn't ordered with the subscription or its payments.
-    - >-
-      Detail: Cashfree accepts only the status 200.
+  details:
+    - Cashfree accepts only the status 200.
   sources: [cashfree-pg-sdk-nodejs, cashfree.com/docs/api-reference/webhooks]
 
 variants:

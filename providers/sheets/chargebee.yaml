@@ -7,7 +7,7 @@ facts:
   category: subscription
   sure: verified
   timeout: 20s to connect, 20s to read, 60s in total
-  retries: Chargebee makes 7 attempts, 2 min to 2 days apart
+  retries: Chargebee makes 7 attempts, 2 min to 2 days apart.
   pitfalls:
     - Only the password authenticates the sender, so use https and don't reuse the password.
     - Two webhooks with different API versions send an event with one id and different bodies. Your app gets both.
@@ -22,9 +22,8 @@ facts:
     - >-
       A customer's own events, quotes, unbilled charges, and invoices for several subscriptions aren't ordered with a
       subscription.
-    - >-
-      Detail: Some events have no ordering key, such as those of unbilled charges, entitlement overrides, tokens and
-      ledgers.
+  details:
+    - Some events have no ordering key, such as those of unbilled charges, entitlement overrides, tokens and ledgers.
   sources: [chargebee-node]
   checked:
     date: 2026-12-26

@@ -6,7 +6,8 @@ facts:
   vendor: Checkout.com
   category: payment
   sure: partly
-  retries: for about 30 h, with 8 attempts (reported). Reflow the workflow to resend an event.
+  retries: Checkout.com retries for about 30 h, with 8 attempts (reported).
+  missed: Reflow the workflow to resend an event.
   pitfalls:
     - A payment can be captured and refunded several times; each has its own action_id.
     - >-
@@ -18,9 +19,9 @@ facts:
       "{json:data.id}"]}. A capture, refund or dispute without that reference may then overtake its payment.
     - >-
       The authorization relay for issued cards expects your decision in the answer, so keep it at the app's own URL.
-    - >-
-      Detail: Events for a failed authentication have been seen with invalid JSON. Their id is the hash of the body.
-    - "Detail: Events without data.id have no ordering key, except authentications and Issuing disputes."
+  details:
+    - Events for a failed authentication have been seen with invalid JSON. Their id is the hash of the body.
+    - Events without data.id have no ordering key, except authentications and Issuing disputes.
   sources: [checkout.com/docs/workflows, checkout-sdk-node]
 
 variants:

@@ -6,7 +6,7 @@ facts:
   category: platform
   sure: verified
   timeout: 15s (reported)
-  retries: through Svix for about 28 h, and disables an endpoint that fails for 5 days (reported)
+  retries: Clerk retries through Svix for about 28 h, and disables an endpoint that fails for 5 days (reported).
   pitfalls:
     - Webhooks arrive with a delay, so a sign-up flow can't wait for one.
   sources: [clerk/clerk-docs, svix-webhooks Go library]

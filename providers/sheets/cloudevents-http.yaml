@@ -7,8 +7,8 @@ facts:
   category: generic
   sure: verified
   timeout: depends on the sender
-  pitfalls:
-    - "Detail: The token authenticates the sender, but not the body."
+  details:
+    - The token authenticates the sender, but not the body.
   sources: [cloudevents/spec]
 
 variants:

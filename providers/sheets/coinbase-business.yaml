@@ -11,8 +11,8 @@ facts:
       Only checkouts and payment sessions are covered. Events without an eventType, such as onchain activity, are
       refused.
     - Disbursements and transfers have no ordering key, so a refund by disbursement isn't ordered with its payment.
-    - >-
-      Detail: A checkout's id is the same in all its events. A refund is a separate event.
+  details:
+    - A checkout's id is the same in all its events. A refund is a separate event.
   sources:
     - docs.cdp.coinbase.com/webhooks/verify-signatures
     - docs.cdp.coinbase.com/coinbase-business/checkout-apis/webhooks

@@ -4,7 +4,7 @@ facts:
   vendor: Coinbase Commerce
   category: payment
   sure: verified
-  retries: for up to 3 days with backoff, at most an hour apart
+  retries: Coinbase Commerce retries for up to 3 days with backoff, at most an hour apart.
   pitfalls:
     - Coinbase Business is replacing Coinbase Commerce. Its webhooks use the sheet coinbase-business.
   sources: [coinbase-commerce-node, docs.cdp.coinbase.com/commerce]

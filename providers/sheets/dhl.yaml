@@ -9,7 +9,7 @@ facts:
   category: logistics
   sure: partly
   timeout: 5s (eCommerce Americas)
-  retries: after 1 h and once more after 6 h (eCommerce Americas)
+  retries: DHL retries after 1 h and once more after 6 h (eCommerce Americas).
   pitfalls:
     - >-
       The body differs from one DHL division to the next. Parcels of Unified Push and of eCommerce Americas have an
@@ -21,9 +21,10 @@ facts:
     - >-
       It is unconfirmed whether subscription.validate and subscription.ready have your token. If they are refused, the
       subscription never becomes active. In that case, use the provider none, whose secret URL replaces the token.
+  details:
     - >-
-      Detail: The type, the keys and the event time are those of the first element of shipments. A push of eCommerce
-      Americas has only an ordering key.
+      The type, the keys and the event time are those of the first element of shipments. A push of eCommerce Americas
+      has only an ordering key.
   sources: [developer.dhl.com]
 
 variants:

@@ -7,7 +7,8 @@ facts:
   category: platform
   sure: verified
   timeout: 3s
-  retries: with backoff for up to 10 min. After too many failures, it stops sending events and e-mails you
+  retries: >-
+    Discord retries with backoff for up to 10 min. After too many failures, it stops sending events and e-mails you.
   pitfalls:
     - Discord sends forged requests as a test, and removes a URL that accepts one.
     - >-

@@ -7,11 +7,11 @@ facts:
   category: platform
   sure: partly
   timeout: 100s (reported)
-  retries: for 24 h with backoff, then reportedly for up to 15 days
+  retries: DocuSign Connect retries for 24 h with backoff, then reportedly for up to 15 days.
   pitfalls:
     - A body that includes documents can have many MB. If it may exceed 25 MiB, exclude the documents.
-    - >-
-      Detail: Without a Connect key nothing is signed, and all requests are refused.
+  details:
+    - Without a Connect key nothing is signed, and all requests are refused.
   sources: [garethx/webhook-skills, triggerdotdev/trigger.dev]
 
 secrets:

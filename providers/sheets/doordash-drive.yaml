@@ -7,17 +7,17 @@ facts:
   vendor: DoorDash Drive
   category: logistics
   sure: partly
-  retries: >-
-    DoorDash makes 3 attempts in total, and then drops the event. Check the API after an outage of a few minutes.
+  retries: DoorDash makes 3 attempts in total, and then drops the event.
+  missed: Check the API after an outage of a few minutes.
   pitfalls:
     - >-
       An existing app gets the user and the password in base64. If it expects them as they were typed in the portal,
       use variant as-typed-by-delivery.
-    - "Detail: The password doesn't protect the body."
     - Fetch the delivery from the API before you move money.
     - Two accounts may use the same delivery ids. If several send to one source, add ?account=NAME to the URL of each.
-    - >-
-      Detail: The fields of Drive (classic) are those that existing integrations read.
+  details:
+    - The password doesn't protect the body.
+    - The fields of Drive (classic) are those that existing integrations read.
   sources: [api-evangelist/doordash]
 
 variants:

@@ -7,7 +7,7 @@ facts:
   category: platform
   sure: partly
   timeout: 10s
-  retries: for about a day, and disables a webhook with many errors (reported)
+  retries: Dropbox retries for about a day, and disables a webhook with many errors (reported).
   pitfalls:
     - A message only identifies the accounts whose files changed. The handler must list the changes from its cursor.
   sources: [dropbox/dropbox_hook, triggerdotdev/trigger.dev]

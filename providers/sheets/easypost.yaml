@@ -7,16 +7,16 @@ facts:
   category: logistics
   sure: partly
   timeout: 7s
-  retries: with backoff for 24 h, and resends an object's latest event on request
+  retries: EasyPost retries with backoff for 24 h, and resends an object's latest event on request.
   pitfalls:
     - >-
       The variants that end in by-shipment order a shipment's tracker, refund, insurance and claims together. Batches,
       scan forms, shipment invoices and a claim's messages aren't ordered with the shipment.
+  details:
+    - Event times are whole seconds. Of two events in the same second, neither is marked as late.
     - >-
-      Detail: Event times are whole seconds. Of two events in the same second, neither is marked as late.
-    - >-
-      Detail: A tracker, an insurance or a claim without a shipment keeps its own key. A claim's messages are ordered
-      with each other, and with the claim if it has no shipment.
+      A tracker, an insurance or a claim without a shipment keeps its own key. A claim's messages are ordered with each
+      other, and with the claim if it has no shipment.
   checked:
     date: 2026-12-26
     against:

@@ -6,7 +6,7 @@ facts:
   vendor: Easyship
   category: logistics
   sure: verified
-  retries: every minute, 30 times, and then disables the webhook until you enable it again
+  retries: Easyship retries every minute, 30 times, and then disables the webhook until you enable it again.
   pitfalls:
     - Fetch the shipment from the API before you move money.
     - >-
@@ -15,8 +15,8 @@ facts:
     - >-
       Transaction records and the items of a batch aren't ordered with their shipment, because they don't have its
       Easyship id.
-    - >-
-      Detail: Messages have no event time, so none is marked as late.
+  details:
+    - Messages have no event time, so none is marked as late.
   sources: [developers.easyship.com]
 
 secrets:

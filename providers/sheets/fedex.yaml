@@ -6,12 +6,13 @@ facts:
   vendor: FedEx
   category: logistics
   sure: partly
-  retries: 3 times within 15 minutes. It keeps events for 7 days, and resends them on request (reported).
+  retries: FedEx retries 3 times within 15 minutes.
+  missed: It keeps events for 7 days, and resends them on request (reported).
   pitfalls:
     - Updates arrive out of order. Compare the times of the scans.
     - An account number can belong to only one webhook project.
-    - >-
-      Detail: The portal describes the signature in two ways. This sheet uses the one that is reported to work.
+  details:
+    - The portal describes the signature in two ways. This sheet uses the one that is reported to work.
   sources: [developer.fedex.com, its schema TestWebhookOutputVO]
 
 secrets:

@@ -8,9 +8,8 @@ facts:
   sure: partly
   example_variant: v3-every-event
   timeout: 60s (reported)
-  retries: only if that is enabled in the dashboard, with 3 attempts 30 min apart (reported)
+  retries: Flutterwave retries only if that is enabled in the dashboard, with 3 attempts 30 min apart (reported).
   pitfalls:
-    - "Detail: In v3, the hash doesn't protect the body."
     - Fetch the transaction from the API before you fulfil an order.
     - A charge is ordered with its refunds.
     - >-
@@ -23,13 +22,13 @@ facts:
     - >-
       Flutterwave's WooCommerce plugin answers types other than charge.completed with a redirect, which inboxd counts
       as a failure, so subscribe its handler only to charge.completed.
+  details:
+    - In v3, the hash doesn't protect the body.
+    - Without a secret hash Flutterwave sends no header, and inboxd refuses the request.
     - >-
-      Detail: Without a secret hash Flutterwave sends no header, and inboxd refuses the request.
-    - >-
-      Detail: In v3, the event time is the time at which the transaction was created, so an old status is never
-      detected as late.
-    - >-
-      Detail: In v3, a refund names no event. Its type is made from its status, such as refund.completed.
+      In v3, the event time is the time at which the transaction was created, so an old status is never detected as
+      late.
+    - In v3, a refund names no event. Its type is made from its status, such as refund.completed.
   sources: [developer.flutterwave.com/docs]
 
 variants:

@@ -8,7 +8,8 @@ facts:
   category: platform
   sure: verified
   timeout: 10s
-  retries: GitHub doesn't retry. Deliveries of the past 3 days can be redelivered manually or through the API.
+  retries: GitHub doesn't retry.
+  missed: Deliveries of the past 3 days can be redelivered manually or through the API.
   no_retries: true
   pitfalls:
     - A redelivery of a stored message is a duplicate. Replay the message in inboxd instead.

@@ -11,13 +11,14 @@ facts:
   timeout: 10s on gitlab.com
   retries: >-
     GitLab usually doesn't retry. 4 failures in a row disable the webhook for a minute and then for longer, and 40
-    disable it permanently (reported)
+    disable it permanently (reported).
   no_retries: true
   pitfalls:
     - A secret token is sent in plain form and doesn't protect the body.
     - Every unsuccessful response counts towards disabling the webhook, even for events that you don't need.
+  details:
     - >-
-      Detail: To have the action in the message type, set message_type to
+      To have the action in the message type, set message_type to
       ["{header:X-Gitlab-Event}.{json:object_attributes.action}", "{header:X-Gitlab-Event}"].
   sources: ["gitlab-org/gitlab !230944 and !231325", docs.gitlab.com, docs.gitlab.com/administration/system_hooks]
 

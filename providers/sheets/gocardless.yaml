@@ -7,7 +7,7 @@ facts:
   category: payment
   sure: verified
   timeout: 10s (reported)
-  retries: the whole batch, and drops it after 9 attempts in total (reported)
+  retries: GoCardless retries the whole batch, and drops it after 9 attempts in total (reported).
   pitfalls:
     - An event contains only ids. Fetch the details from the API.
     - >-
@@ -17,8 +17,8 @@ facts:
       The events of one request may overtake each other, such as a subscription and its mandate. With the settings
       {"items": {"split": false}}, your app gets each request whole. Requests then aren't ordered, one failing event
       repeats them all, and the gap check can't be used.
-    - >-
-      Detail: A request contains up to 250 events. inboxd stores each as a message, in one transaction.
+  details:
+    - A request contains up to 250 events. inboxd stores each as a message, in one transaction.
   checked:
     date: 2026-12-26
     against:

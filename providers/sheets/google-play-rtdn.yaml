@@ -8,14 +8,15 @@ facts:
   category: subscription
   sure: partly
   timeout: the subscription's acknowledgement deadline, 10s by default
-  retries: until the subscription's retention ends, 7 days by default
+  retries: Google Play retries until the subscription's retention ends, 7 days by default.
   pitfalls:
     - A notification only reports that something changed. Fetch the details from the Play Developer API.
     - A pendingRefundReviewNotification has to be answered within a day.
-    - "Detail: The token authenticates the sender, but not the body."
     - The same event may be published twice with different ids. Use a business key to deliver it once.
     - An upgrade or a downgrade has a new purchase token, so it isn't ordered with the subscription that it replaces.
     - A pendingRefundReviewNotification has no purchase token, so it isn't ordered with its purchase.
+  details:
+    - The token authenticates the sender, but not the body.
   sources: [google-auth-library for Node.js, developer.android.com/google/play/billing/rtdn-reference]
   checked:
     date: 2026-12-26

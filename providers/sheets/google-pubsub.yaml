@@ -7,7 +7,8 @@ facts:
   category: platform
   sure: partly
   timeout: the subscription's acknowledgement deadline, 10s to 600s
-  retries: until the retention ends, 7 days by default. It then drops the message, unless there is a dead-letter topic.
+  retries: Google Cloud Pub/Sub retries until the retention ends, 7 days by default.
+  missed: It then drops the message, unless there is a dead-letter topic.
   pitfalls:
     - A token is valid for up to an hour. Give each source its own audience.
     - Pub/Sub also retries a refused message, until it is dead-lettered.

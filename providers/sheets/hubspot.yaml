@@ -7,16 +7,16 @@ facts:
   category: platform
   sure: verified
   timeout: 5s
-  retries: up to 10 times over 24 h
+  retries: HubSpot retries up to 10 times over 24 h.
   pitfalls:
     - >-
       Variants v1 and v2 are for apps whose requests have no X-HubSpot-Signature-v3. Their signatures don't expire.
       With them, a whole request is one message, and so is each retry, unless the source has items.split.
+  details:
     - >-
-      Detail: Generic subscriptions have one type for all objects, object.creation. The default variant adds the
-      objectTypeId to the message type, as in object.creation.0-1 for a contact.
-    - >-
-      Detail: An eventId isn't unique by itself.
+      Generic subscriptions have one type for all objects, object.creation. The default variant adds the objectTypeId to
+      the message type, as in object.creation.0-1 for a contact.
+    - An eventId isn't unique by itself.
   sources:
     - HubSpot/hubspot-api-nodejs
     - developers.hubspot.com/docs/apps/developer-platform/build-apps/authentication/request-validation

@@ -7,10 +7,10 @@ facts:
   category: platform
   sure: partly
   timeout: 5s (reported)
-  retries: once, after about a minute (reported). Many errors pause sending, and 7 days of errors stop it
-  pitfalls:
-    - >-
-      Detail: The header has the same name as GitHub's, but uses SHA-1.
+  retries: >-
+    Intercom retries once, after about a minute (reported). Many errors pause sending, and 7 days of errors stop it.
+  details:
+    - The header has the same name as GitHub's, but uses SHA-1.
   sources: [developers.intercom.com]
 
 secrets:

@@ -6,7 +6,7 @@ facts:
   vendor: Klarna
   category: payment
   sure: verified
-  retries: after 10 s, 2 min, 15 min, 3 h, 6 h and 12 h (reported)
+  retries: Klarna retries after 10 s, 2 min, 15 min, 3 h, 6 h and 12 h (reported).
   pitfalls:
     - The URL has to be on port 443 or 8443.
     - A signing key is shown once, when it is created.

@@ -7,7 +7,7 @@ facts:
   vendor: Kuaidi100
   category: logistics
   sure: verified
-  retries: 3 times, about 35 min apart
+  retries: Kuaidi100 retries 3 times, about 35 min apart.
   pitfalls:
     - Without a salt nothing is signed, and with an empty one the signature proves nothing.
     - >-
@@ -19,9 +19,10 @@ facts:
     - >-
       If Kuaidi100 corrects a parcel's carrier (autoCheck is 1), the pushes with the new carrier aren't ordered with
       those that had the old one.
+  details:
     - >-
-      Detail: For an international parcel, the keys and the event time come from the country of origin (lastResult),
-      not from destResult.
+      For an international parcel, the keys and the event time come from the country of origin (lastResult), not from
+      destResult.
   sources: [kuaidi100-api/java-demo, Kuaidi100's API documents]
 
 variants:

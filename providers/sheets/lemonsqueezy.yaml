@@ -5,7 +5,8 @@ facts:
   vendor: Lemon Squeezy
   category: subscription
   sure: verified
-  retries: for only about 3 minutes, with 3 attempts. Resend missed events from the dashboard, or compare with the API.
+  retries: Lemon Squeezy retries for only about 3 minutes, with 3 attempts.
+  missed: Resend missed events from the dashboard, or compare with the API.
   pitfalls:
     - The buyer controls meta.custom_data.
     - >-

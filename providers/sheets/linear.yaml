@@ -7,7 +7,7 @@ facts:
   category: platform
   sure: verified
   timeout: 5s
-  retries: after a minute, an hour and 6 hours, and may disable a webhook that doesn't answer (reported)
+  retries: Linear retries after a minute, an hour and 6 hours, and may disable a webhook that doesn't answer (reported).
   sources: ["@linear/sdk", linear.app/developers/webhooks]
 
 variants:

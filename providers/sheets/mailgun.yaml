@@ -7,14 +7,14 @@ facts:
   vendor: Mailgun
   category: platform
   sure: verified
-  retries: for 8 h, after 5, 10 and 15 min and 1, 2 and 4 h, but not after a 406
+  retries: Mailgun retries for 8 h, after 5, 10 and 15 min and 1, 2 and 4 h, but not after a 406.
   pitfalls:
     - The EU region has its own keys.
+  details:
     - >-
-      Detail: Subaccounts have their own keys. Their events are signed a second time, as parent-signature, with the
-      primary account's key.
-    - >-
-      Detail: Any response other than 200 and 406 is a failure. After a 406, Mailgun doesn't retry.
+      Subaccounts have their own keys. Their events are signed a second time, as parent-signature, with the primary
+      account's key.
+    - Any response other than 200 and 406 is a failure. After a 406, Mailgun doesn't retry.
   sources: [mailgun/mailgun-go, documentation.mailgun.com/docs/mailgun/user-manual/webhooks]
 
 variants:

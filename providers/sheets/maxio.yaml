@@ -7,24 +7,21 @@ facts:
   sure: partly
   timeout: 15s
   retries: >-
-    5 times within about 20 minutes. It pauses and later disables a failing endpoint (reported). Replay failed webhooks
-    from the site's webhook list.
+    Maxio Advanced Billing retries 5 times within about 20 minutes. It pauses and later disables a failing endpoint
+    (reported).
+  missed: Replay failed webhooks from the site's webhook list.
   pitfalls:
     - Events arrive late and in any order. Check with the API before you act on a subscription's state.
     - >-
       A payment may be late after a change of its subscription, or the reverse. Mark late ones, because hold would
       park it.
     - A customer's own events, such as customer_update, aren't ordered with those of the customer's subscriptions.
-    - >-
-      Detail: Maxio accepts only the status 200.
-    - >-
-      Detail: The older header X-Chargify-Webhook-Signature uses MD5 and is ignored.
-    - >-
-      Detail: The scheme was checked against a Maxio example that third parties quote, not against Maxio's code.
-    - >-
-      Detail: Reminders, statements and invoices have no event time, so they are never marked late.
-    - >-
-      Detail: Variant event-times gives payments, refunds, usage and changes of a subscription an event time.
+  details:
+    - Maxio accepts only the status 200.
+    - The older header X-Chargify-Webhook-Signature uses MD5 and is ignored.
+    - The scheme was checked against a Maxio example that third parties quote, not against Maxio's code.
+    - Reminders, statements and invoices have no event time, so they are never marked late.
+    - Variant event-times gives payments, refunds, usage and changes of a subscription an event time.
   sources: [maxio-com/ab-ruby-sdk, chargify/docs.chargify.com, docs.maxio.com]
 
 variants:

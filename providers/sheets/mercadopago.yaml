@@ -7,9 +7,9 @@ facts:
   category: payment
   sure: verified
   timeout: 22s (reported)
-  retries: 5 times within 4 days (reported), but sends a fraud alert (stop_delivery_op_wh) only once
+  retries: >-
+    Mercado Pago retries 5 times within 4 days (reported), but sends a fraud alert (stop_delivery_op_wh) only once.
   pitfalls:
-    - "Detail: The body is not signed."
     - Fetch the data from the API before you rely on it.
     - >-
       The older IPN can't be verified, so it arrives only at a secret URL, with a type such as unverified.payment. IPNs
@@ -22,8 +22,10 @@ facts:
     - >-
       The attempts to pay for one order aren't ordered, because each is a new payment. A payment's notification has no
       field for the order to use as ordering_key. Fetch the merchant order before you cancel an order.
+  details:
+    - The body is not signed.
     - >-
-      Detail: Many topics have an action such as "update" or "created". The type has the topic in front of it, as in
+      Many topics have an action such as "update" or "created". The type has the topic in front of it, as in
       topic_merchant_order_wh.update.
   sources:
     - mercadopago/sdk-nodejs

@@ -9,7 +9,7 @@ facts:
   category: platform
   sure: partly
   timeout: 5s to 20s (reported)
-  retries: with backoff for 36 h, or for 7 days in WhatsApp (reported)
+  retries: Meta retries with backoff for 36 h, or for 7 days in WhatsApp (reported).
   pitfalls:
     - A request may contain many changes. With items.split, each entry is a separate message.
     - >-

@@ -8,7 +8,7 @@ facts:
   category: platform
   sure: partly
   timeout: 3s
-  retries: for up to 4 h
+  retries: Microsoft Graph retries for up to 4 h.
   pitfalls:
     - >-
       Subscriptions expire after hours or days, so you must renew them. Also set a lifecycleNotificationUrl; it can be

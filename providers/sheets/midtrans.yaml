@@ -7,17 +7,18 @@ facts:
   category: payment
   sure: verified
   timeout: 15s
-  retries: Midtrans has an unknown retry policy. Ask the Status API about payments without a notification.
+  retries: Midtrans has an unknown retry policy.
+  missed: Ask the Status API about payments without a notification.
   pitfalls:
     - The Server Key also gives access to the API.
     - Notifications have no id, so two identical notifications become one message.
     - Notifications of linked GoPay accounts, of SNAP and for the Recurring Notification URL are refused.
     - Partial refunds of one order have the same business key. Don't list partial_refund under biz_key.types.
+  details:
+    - Recurring notifications have no signature_key. Those of GoPay accounts and SNAP use other signatures.
     - >-
-      Detail: Recurring notifications have no signature_key. Those of GoPay accounts and SNAP use other signatures.
-    - >-
-      Detail: The event time is the time of the settlement or of the transaction, not of the change. A notification
-      that doesn't repeat settlement_time may be marked late.
+      The event time is the time of the settlement or of the transaction, not of the change. A notification that doesn't
+      repeat settlement_time may be marked late.
   sources:
     - docs.midtrans.com/reference/handle-notifications
     - docs.midtrans.com/reference/best-practices-to-handle-notification

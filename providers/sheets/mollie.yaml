@@ -9,7 +9,8 @@ facts:
   category: payment
   sure: partly
   timeout: 15s (reported)
-  retries: for about 26 h, with up to 10 attempts (reported). Repeated failures disable a next_gen webhook
+  retries: >-
+    Mollie retries for about 26 h, with up to 10 attempts (reported). Repeated failures disable a next_gen webhook.
   pitfalls:
     - A classic request only reports that something changed. Fetch the payment from the API.
     - A classic request has no id, so each retry is a new message.

@@ -7,10 +7,10 @@ facts:
   vendor: M-Pesa (Safaricom Daraja)
   category: payment
   sure: partly
-  retries: M-Pesa has an unknown retry policy. Query the result of each request that got no callback.
+  retries: M-Pesa has an unknown retry policy.
+  missed: Query the result of each request that got no callback.
   pitfalls:
     - Daraja is reported to refuse URLs that contain mpesa or safaricom, so give the source another name.
-    - "Detail: The token authenticates the sender, but not the body."
     - Check the Transaction Status API before you fulfil an order.
     - >-
       Some plugins add the shop's secret to each URL as the parameter sign, which inboxd doesn't store. Put ?sign=…
@@ -23,12 +23,11 @@ facts:
       the parameter order=NUMBER to each CallBackURL, and use the settings {"ordering_key": ["{query:order}",
       "{json:Body.stkCallback.CheckoutRequestID}", "{json:Result.OriginatorConversationID}", "{json:TransID}"]}.
       Callbacks without these fields then have no ordering key.
-    - >-
-      Detail: A confirmation with an empty OrgAccountBalance looks like a validation request, and gets that type.
-    - >-
-      Detail: Only confirmations and validation requests have an event time.
-    - >-
-      Detail: Variant unsigned gives no type to the callbacks of B2B Express Checkout, Ratiba and Bill Manager.
+  details:
+    - The token authenticates the sender, but not the body.
+    - A confirmation with an empty OrgAccountBalance looks like a validation request, and gets that type.
+    - Only confirmations and validation requests have an event time.
+    - Variant unsigned gives no type to the callbacks of B2B Express Checkout, Ratiba and Bill Manager.
   sources:
     - safaricom/mpesa-php-sdk
     - safaricom/mpesa_c2b_php_confirmation_validation

@@ -7,7 +7,8 @@ facts:
   category: platform
   sure: verified
   timeout: 3s
-  retries: once, after a server error or a timeout. The event is then lost, so compare with the System Log regularly.
+  retries: Okta retries once, after a server error or a timeout.
+  missed: The event is then lost, so compare with the System Log regularly.
   pitfalls:
     - A request may contain several events. With items.split each is a separate message.
   sources: [okta/okta-developer-docs]

@@ -6,7 +6,7 @@ facts:
   vendor: Onfleet
   category: logistics
   sure: verified
-  retries: every 30 min for a day, and disables the webhook after 300 failures in a row
+  retries: Onfleet retries every 30 min for a day, and disables the webhook after 300 failures in a row.
   pitfalls:
     - Each webhook is for one kind of event, and all share the organisation's secret.
     - >-
@@ -14,8 +14,8 @@ facts:
       Subscribe to both.
     - >-
       A task's events aren't ordered with those of its route plan or its worker, because both can change.
-    - >-
-      Detail: Events without a task, a route plan or a worker, such as finished jobs, have no ordering key.
+  details:
+    - Events without a task, a route plan or a worker, such as finished jobs, have no ordering key.
   sources: [docs.onfleet.com]
   checked:
     date: 2026-12-26

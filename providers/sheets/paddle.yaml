@@ -8,7 +8,8 @@ facts:
   category: subscription
   sure: verified
   timeout: 5s
-  retries: for 3 days, with 60 attempts, 20 of them in the first hour. The sandbox makes 3 within 15 minutes
+  retries: >-
+    Paddle retries for 3 days, with 60 attempts, 20 of them in the first hour. The sandbox makes 3 within 15 minutes.
   pitfalls:
     - A replay from the dashboard is a duplicate. Replay the message in inboxd instead.
     - Events may arrive in any order. Compare occurred_at.

@@ -7,7 +7,7 @@ facts:
   category: platform
   sure: verified
   timeout: 5s, 16s for custom incident actions
-  retries: for up to 48 h, while later events of the same incident wait
+  retries: PagerDuty retries for up to 48 h, while later events of the same incident wait.
   pitfalls:
     - >-
       Refused requests are not retried, and three consecutive refusals disable the webhook for a day. So enter a new

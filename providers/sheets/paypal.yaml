@@ -6,7 +6,7 @@ facts:
   vendor: PayPal
   category: payment
   sure: partly
-  retries: up to 25 times in 3 days, and resends an event on request
+  retries: PayPal retries up to 25 times in 3 days, and resends an event on request.
   pitfalls:
     - >-
       Only a CRC-32 of the body is signed, which is easy to forge. Fetch the payment from the API before you move

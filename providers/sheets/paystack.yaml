@@ -6,7 +6,7 @@ facts:
   vendor: Paystack
   category: payment
   sure: partly
-  retries: every 3 minutes for the first 4 attempts, then hourly for 72 h (reported)
+  retries: Paystack retries every 3 minutes for the first 4 attempts, then hourly for 72 h (reported).
   pitfalls:
     - Signatures change immediately when the API key is renewed, so enter the new key first.
     - >-
@@ -18,9 +18,10 @@ facts:
     - >-
       Don't use the source's URL as the approval URL for transfers. A 200 approves the transfer (reported), so inboxd
       would approve each one.
+  details:
     - >-
-      Detail: Refunds, preauthorizations, subscription.disable and subscription.not_renew don't say when they happened,
-      so they are never detected as late.
+      Refunds, preauthorizations, subscription.disable and subscription.not_renew don't say when they happened, so they
+      are never detected as late.
   checked:
     date: 2026-12-26
     against:

@@ -8,19 +8,18 @@ facts:
   category: payment
   sure: verified
   timeout: 30s (reported)
-  retries: for 7 days, with about 10 attempts and backoff from 1 min (reported)
+  retries: Paytm retries for 7 days, with about 10 attempts and backoff from 1 min (reported).
   pitfalls:
     - A notification with a vertical bar (|) in a value is ambiguous, and is refused.
     - The notification also passes through the customer's browser, so the customer can resend it.
     - >-
       Notifications are ordered by their ORDERID. Renewals, pre-notify callbacks and card expiry notices aren't ordered
       with the subscription's status.
+  details:
     - >-
-      Detail: The type is the STATUS of a payment, a link payment or a subscription, SUCCESS or FAILURE for the
-      pre-notify callback, CARD_EXPIRY for a card that expires, and PAYMENT_ARN or REFUND_ARN for an acquirer's
-      reference number.
-    - >-
-      Detail: All reminders about one expiring card have the same fields, so they become one message.
+      The type is the STATUS of a payment, a link payment or a subscription, SUCCESS or FAILURE for the pre-notify
+      callback, CARD_EXPIRY for a card that expires, and PAYMENT_ARN or REFUND_ARN for an acquirer's reference number.
+    - All reminders about one expiring card have the same fields, so they become one message.
   sources:
     - paytm/Paytm_Python_Checksum
     - paytm/paytm-agent-skills

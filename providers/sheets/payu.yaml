@@ -8,7 +8,7 @@ facts:
   vendor: PayU
   category: payment
   sure: verified
-  retries: for 72 h in Europe. Retries in India aren't documented
+  retries: PayU retries for 72 h in Europe. Retries in India aren't documented.
   pitfalls:
     - In India, never fulfil one txnid twice.
     - In India, webhooks for refunds, disputes and mandates are signed differently or not at all, and are refused.
@@ -18,11 +18,9 @@ facts:
       In Europe, the attempts to pay for one order aren't ordered if each creates a PayU order, which needs a new
       extOrderId. To order them, give them one description that no other order has, and use the settings
       {"ordering_key": ["{json:order.description}", "{json:orderId}"]}. Refunds may then overtake their payment.
-    - >-
-      Detail: Only notifications with localReceiptDateTime have an event time. Refunds and all notifications in India
-      have none.
-    - >-
-      Detail: PayU's library for Europe also accepts SHA-1, SHA-384 and SHA-512. This sheet has no variants for them.
+  details:
+    - Only notifications with localReceiptDateTime have an event time. Refunds and all notifications in India have none.
+    - PayU's library for Europe also accepts SHA-1, SHA-384 and SHA-512. This sheet has no variants for them.
   sources: [payu-india/payu-sdk-node, docs.payu.in/docs/webhooks, PayU-EMEA/openpayu_php]
 
 variants:

@@ -7,7 +7,8 @@ facts:
   vendor: Plaid
   category: platform
   sure: verified
-  retries: with backoff for up to 24 h, and can't resend later. Fetch missed changes from the API.
+  retries: Plaid retries with backoff for up to 24 h, and can't resend later.
+  missed: Fetch missed changes from the API.
   pitfalls:
     - >-
       Plaid changes its key occasionally, and requests are refused until you add the new one. Then accept them with

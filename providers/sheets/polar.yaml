@@ -7,7 +7,7 @@ facts:
   category: subscription
   sure: verified
   timeout: 10s
-  retries: Polar makes up to 10 attempts with backoff, and disables the endpoint after 10 failures in a row
+  retries: Polar makes up to 10 attempts with backoff, and disables the endpoint after 10 failures in a row.
   pitfalls:
     - A redirect counts as a failure, such as one from example.com to www.example.com.
     - Cloudflare's Bot Fight Mode refuses Polar's requests.
@@ -18,9 +18,10 @@ facts:
     - >-
       Checkout redirects as soon as inboxd has answered checkout.updated, so the success page can load before your app
       has the event. Let that page fetch the checkout from Polar.
+  details:
     - >-
-      Detail: Polar decodes a secret that it generated on 2026-09-08 or later, as Standard Webhooks does, and uses any
-      other secret as text. Both kinds begin with whsec_, so inboxd tries both keys.
+      Polar decodes a secret that it generated on 2026-09-08 or later, as Standard Webhooks does, and uses any other
+      secret as text. Both kinds begin with whsec_, so inboxd tries both keys.
   sources: [polarsource/polar, polar-sh/sdk]
   checked:
     date: 2026-12-26

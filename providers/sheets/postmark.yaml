@@ -7,9 +7,10 @@ facts:
   vendor: Postmark
   category: platform
   sure: partly
-  retries: 10 times over several hours for bounces and inbound mail, and 3 times for other events (reported)
-  pitfalls:
-    - "Detail: The password or token doesn't protect the body."
+  retries: >-
+    Postmark retries 10 times over several hours for bounces and inbound mail, and 3 times for other events (reported).
+  details:
+    - The password or token doesn't protect the body.
   sources: [postmarkapp.com/developer]
 
 variants:

@@ -6,7 +6,8 @@ facts:
   vendor: message queues
   category: generic
   sure: verified
-  retries: The broker keeps each message until inboxd has stored it. A message that expires before then is lost.
+  retries: The broker keeps each message until inboxd has stored it.
+  missed: A message that expires before then is lost.
   pitfalls:
     - Anyone who can write to the queue can send messages. The broker controls access, not inboxd.
     - >-

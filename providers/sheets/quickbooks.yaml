@@ -8,8 +8,8 @@ facts:
   sure: partly
   timeout: 3s
   retries: >-
-    after 10 s, 20 s, 30 s, 5 min, 20 min, 2 h and 4 h, then every 6 h. Later events may wait. Find missed events with
-    the API's change data capture.
+    QuickBooks Online retries after 10 s, 20 s, 30 s, 5 min, 20 min, 2 h and 4 h, then every 6 h. Later events may wait.
+  missed: Find missed events with the API's change data capture.
   pitfalls:
     - A request may contain events of several companies.
     - An event contains only ids. Fetch the details from the API.

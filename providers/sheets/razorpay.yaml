@@ -7,7 +7,7 @@ facts:
   category: payment
   sure: verified
   timeout: 5s
-  retries: with backoff for 24 h, and then disables the webhook until you enable it again
+  retries: Razorpay retries with backoff for 24 h, and then disables the webhook until you enable it again.
   pitfalls:
     - Enter the webhook's secret, not the API key's secret.
     - Retries of older events are signed with the old secret, so keep it here for a day after a change.
@@ -19,10 +19,9 @@ facts:
       {"ordering_key": ["{json:payload.subscription.entity.id}", "{json:payload.payment.entity.order_id}",
       "{json:payload.payment.entity.id}"]}. A dispute without the order_id may then overtake its payment. Events
       without a payment or subscription, such as payouts, then have no ordering key.
-    - >-
-      Detail: The event's id is not signed, so handlers should be idempotent too.
-    - >-
-      Detail: An event's time has whole seconds, so events of the same second are never marked late.
+  details:
+    - The event's id is not signed, so handlers should be idempotent too.
+    - An event's time has whole seconds, so events of the same second are never marked late.
   sources: [razorpay-node, razorpay.com/docs/webhooks]
   checked:
     date: 2026-12-26

@@ -7,27 +7,26 @@ facts:
   category: subscription
   sure: verified
   timeout: 5s
-  retries: Recurly makes 10 attempts, and waits 10 + x * 2^(x+5) seconds before attempt x
+  retries: Recurly makes 10 attempts, and waits 10 + x * 2^(x+5) seconds before attempt x.
   pitfalls:
     - A notification only reports that something changed. Fetch the current state from the API.
     - After the key has been renewed, requests are signed with both keys for 24 h.
     - Two sites may have the same account codes. If several send XML to one source, add ?site=NAME to the URL of each.
-    - >-
-      Detail: The notification's id is not signed. Anyone who has seen a request could resend it within 5 minutes under
-      another id.
     - >-
       In XML, all notifications with an account's code are ordered together. In JSON, a subscription, its invoices and
       their payments aren't ordered with each other or with the account, because they don't name it.
     - >-
       In JSON, the attempts to pay one invoice aren't ordered, because each is a new transaction. A payment's
       notification has no field for the invoice to use as ordering_key. Act on the invoice's notifications instead.
+  details:
     - >-
-      Detail: Variant by-account orders an account with its billing info and addresses, an invoice with its dunning
-      events, and a subscription with its usage.
+      The notification's id is not signed. Anyone who has seen a request could resend it within 5 minutes under another
+      id.
     - >-
-      Detail: XML notifications have no event time. Those of items have no ordering key.
-    - >-
-      Detail: If an XML notification lacks the header Recurly-Notification-Id, each retry is delivered.
+      Variant by-account orders an account with its billing info and addresses, an invoice with its dunning events, and
+      a subscription with its usage.
+    - XML notifications have no event time. Those of items have no ordering key.
+    - If an XML notification lacks the header Recurly-Notification-Id, each retry is delivered.
   sources: [recurly-client-go, docs.recurly.com]
   checked:
     date: 2026-12-26

@@ -7,7 +7,7 @@ facts:
   category: subscription
   sure: verified
   timeout: 60s
-  retries: after 5, 10, 20, 40 and 80 minutes
+  retries: RevenueCat retries after 5, 10, 20, 40 and 80 minutes.
   pitfalls:
     - Fetch the subscriber from the API before you grant anything, or use variant signature, which protects the body.
     - Cancellations may come 2 h late.
@@ -21,9 +21,10 @@ facts:
     - >-
       INVOICE_ISSUANCE, TEMPORARY_ENTITLEMENT_GRANT and VIRTUAL_CURRENCY_TRANSACTION name no original transaction. They
       have the user as their key, so they aren't ordered with the subscription.
+  details:
     - >-
-      Detail: Without an Authorization value in the dashboard the header is missing, and the variant authorization
-      refuses the request.
+      Without an Authorization value in the dashboard the header is missing, and the variant authorization refuses the
+      request.
   sources: [RevenueCat/revenuecat-docs, www.revenuecat.com/docs/integrations/webhooks]
   checked:
     date: 2026-12-26

@@ -7,7 +7,7 @@ facts:
   vendor: Sendcloud
   category: logistics
   sure: verified
-  retries: about 10 times with backoff (reported)
+  retries: Sendcloud retries about 10 times with backoff (reported).
   pitfalls:
     - Each integration has its own key, and reports only the parcels that were created through it.
     - Updates can arrive out of order.

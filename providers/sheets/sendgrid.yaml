@@ -6,7 +6,7 @@ facts:
   vendor: Twilio SendGrid
   category: platform
   sure: verified
-  retries: for up to 24 h, with backoff (reported)
+  retries: Twilio SendGrid retries for up to 24 h, with backoff (reported).
   pitfalls:
     - >-
       A request contains many events for many mails, and has no id of its own. With items.split, each event is a

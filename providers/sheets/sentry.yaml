@@ -8,7 +8,7 @@ facts:
   category: platform
   sure: partly
   timeout: 1s
-  retries: rarely or never (reported)
+  retries: Sentry retries rarely or never (reported).
   no_retries: true
   pitfalls:
     - Sentry waits only a second. Keep the latency between inboxd and its database low.

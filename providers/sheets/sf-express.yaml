@@ -7,7 +7,9 @@ facts:
   vendor: SF Express (顺丰速运)
   category: logistics
   sure: partly
-  retries: until the response reports success, in the sandbox every 10 min. Later pushes don't repeat lost nodes
+  retries: >-
+    SF Express retries until the response reports success, in the sandbox every 10 min. Later pushes don't repeat lost
+    nodes.
   pitfalls:
     - >-
       A push contains up to 10 route nodes, or scans. Variant by-waybill makes each a message, which is ordered by its
@@ -17,9 +19,9 @@ facts:
       and any 200 of your app accepts it unless it has the return_code 1000, the Head ERR or success set to false.
       inboxd answers such a push with return_code, and it is unconfirmed that SF accepts that.
     - >-
-      Detail: Third parties have seen a msgDigest, but no known documentation describes it.
-    - >-
       In the other variants a whole push is one message. It can be about several waybills, so pushes aren't ordered.
+  details:
+    - Third parties have seen a msgDigest, but no known documentation describes it.
   sources: [SF's document RoutePushService]
 
 variants:

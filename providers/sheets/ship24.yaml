@@ -6,7 +6,7 @@ facts:
   vendor: Ship24
   category: logistics
   sure: verified
-  retries: up to 20 times, a few seconds to a few hours apart (reported)
+  retries: Ship24 retries up to 20 times, a few seconds to a few hours apart (reported).
   pitfalls:
     - The secret is the same for the whole account, and is sent in plain form.
     - >-

@@ -6,7 +6,7 @@ facts:
   category: logistics
   sure: partly
   timeout: 10s (reported)
-  retries: twice, about 30 min apart (reported)
+  retries: ShipEngine retries twice, about 30 min apart (reported).
   pitfalls:
     - Events have no id, so two identical events become one message.
     - Older ShipStation events contain only a URL for the data. Fetch it only if it is on one of ShipStation's hosts.

@@ -7,11 +7,12 @@ facts:
   category: logistics
   sure: partly
   pitfalls:
-    - "Detail: The token doesn't protect the body."
     - Fetch the order from the API before you move money.
+  details:
+    - The token doesn't protect the body.
     - >-
-      Detail: The type and the event time are read from the mapped data webhook. The raw data webhook has the carrier's
-      own fields.
+      The type and the event time are read from the mapped data webhook. The raw data webhook has the carrier's own
+      fields.
   sources: [developer.shippit.com/api_guide/webhook.html]
 
 secrets:

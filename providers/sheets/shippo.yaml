@@ -8,17 +8,15 @@ facts:
   sure: partly
   example_variant: hmac-by-shipment
   timeout: 3s
-  retries: >-
-    twice, but not after most 4xx responses (reported), so a wrong secret loses events. Fetch the trackers from the API
-    afterwards. automations_label_resolved is reportedly sent only once.
+  retries: Shippo retries twice, but not after most 4xx responses (reported), so a wrong secret loses events.
+  missed: Fetch the trackers from the API afterwards. automations_label_resolved is reportedly sent only once.
   pitfalls:
     - >-
       The variants that end in by-shipment order a label's tracking updates with its transaction. batch_created and
       batch_purchased contain only a sentence with the batch's id, so they aren't ordered and have no event time.
-    - >-
-      Detail: Any 2xx response counts as delivered.
-    - >-
-      Detail: A tracking update without a transaction is ordered by its carrier and tracking number.
+  details:
+    - Any 2xx response counts as delivered.
+    - A tracking update without a transaction is ordered by its carrier and tracking number.
   sources: [docs.goshippo.com, goshippo/shippo-python-sdk]
   checked:
     date: 2026-12-26

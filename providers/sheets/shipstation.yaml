@@ -8,7 +8,7 @@ facts:
   category: logistics
   sure: partly
   timeout: 10s (reported)
-  retries: twice, about 30 min apart (reported)
+  retries: ShipStation retries twice, about 30 min apart (reported).
   pitfalls:
     - >-
       An event such as ORDER_NOTIFY contains only a URL. Fetch it with the API key and secret, but only from
@@ -17,10 +17,9 @@ facts:
     - >-
       Events about orders, shipments and batches contain only a URL, which is their ordering key. They aren't ordered
       with each other or with a parcel's tracking events.
-    - >-
-      Detail: Webhooks of API version 1 are reportedly signed too, but its reference doesn't mention that.
-    - >-
-      Detail: Only tracking events have an event time.
+  details:
+    - Webhooks of API version 1 are reportedly signed too, but its reference doesn't mention that.
+    - Only tracking events have an event time.
   sources:
     - docs.shipstation.com/apis/docs/guides/webhooks-validation
     - docs.shipstation.com/apis/shipstation-v1/docs/models/webhook

@@ -11,8 +11,9 @@ facts:
   sure: verified
   timeout: 5s
   retries: >-
-    8 times within 4 h, and then deletes a subscription that was created through the API. Your app isn't told: the
-    events just stop. Recreate the subscription, and fetch missed changes from the Admin API.
+    Shopify retries 8 times within 4 h, and then deletes a subscription that was created through the API. Your app isn't
+    told: the events just stop.
+  missed: Recreate the subscription, and fetch missed changes from the Admin API.
   pitfalls:
     - >-
       During a rotation, Shopify signs with the oldest client secret that isn't revoked, so give the source both
@@ -44,15 +45,15 @@ facts:
     - >-
       An Event of over 5 MB reportedly has only a payload_url, which expires. Your app may then be unable to use a late
       retry or a replay.
+  details:
     - >-
-      Detail: Variant events-by-object has ordering keys for the topics Article, Blog, Collection, Company, Customer,
+      Variant events-by-object has ordering keys for the topics Article, Blog, Collection, Company, Customer,
       FulfillmentOrder, InventoryItem, InventoryShipment, InventoryTransfer, Location, MetafieldDefinition, Metaobject,
       MetaobjectDefinition, Order, Page, Product, Refund and Return. The list is reported.
+    - The event time is the header Triggered-At, which isn't signed either.
     - >-
-      Detail: The event time is the header Triggered-At, which isn't signed either.
-    - >-
-      Detail: All deliveries of one action have the same X-Shopify-Event-Id. So a repeat is recognized by
-      X-Shopify-Webhook-Id, as Shopify advises.
+      All deliveries of one action have the same X-Shopify-Event-Id. So a repeat is recognized by X-Shopify-Webhook-Id,
+      as Shopify advises.
   sources:
     - Shopify/shopify-app-js
     - Shopify/shopify-api-ruby

@@ -8,7 +8,8 @@ facts:
   category: platform
   sure: verified
   timeout: 3s
-  retries: immediately, after a minute and after 5 minutes, and disables events if most of them fail (reported)
+  retries: >-
+    Slack retries immediately, after a minute and after 5 minutes, and disables events if most of them fail (reported).
   pitfalls:
     - Bots get their own messages too.
   sources: [slack-go/slack, docs.slack.dev]

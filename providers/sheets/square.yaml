@@ -7,7 +7,7 @@ facts:
   category: payment
   sure: verified
   timeout: 10s (reported)
-  retries: for 24 h, 1 min to 8 h apart
+  retries: Square retries for 24 h, 1 min to 8 h apart.
   pitfalls:
     - The URL is signed, so it must match exactly, including https and a trailing slash.
     - Each subscription has its own signature key. An access token is not a signature key.
@@ -22,8 +22,8 @@ facts:
       The attempts to pay for one order aren't ordered, because each is a new payment. To order them, give each the
       same order_id, and use the settings {"ordering_key": ["{json:data.object.payment.order_id}", "{json:data.id}"]}.
       Refunds and disputes may then overtake their payment, and the events of a booking or vendor lose their order.
-    - >-
-      Detail: Square's examples of payout events are dated 1970. Such events have no event time.
+  details:
+    - Square's examples of payout events are dated 1970. Such events have no event time.
   checked:
     date: 2026-12-26
     against:

@@ -7,7 +7,8 @@ facts:
   vendor: SSLCommerz
   category: payment
   sure: verified
-  retries: SSLCommerz has an unknown retry policy. Query the payments that got no notification.
+  retries: SSLCommerz has an unknown retry policy.
+  missed: Query the payments that got no notification.
   pitfalls:
     - >-
       The signature uses MD5. Before you fulfil an order, call the Order Validation API with the val_id and compare the

@@ -7,7 +7,8 @@ facts:
   category: payment
   sure: verified
   retries: >-
-    with backoff for up to 3 days, and may then disable the endpoint. A sandbox retries three times over a few hours
+    Stripe retries with backoff for up to 3 days, and may then disable the endpoint. A sandbox retries three times over
+    a few hours.
   pitfalls:
     - The endpoints of an account and of Connect have different secrets, even at the same URL.
     - >-
@@ -35,12 +36,10 @@ facts:
       Checkout redirects as soon as inboxd has answered checkout.session.completed, so the success page can load before
       your app has the event. Let that page fetch the session from Stripe.
     - Two endpoints with different API versions send an event under one id. Your app gets it once in each version.
-    - >-
-      Detail: Stripe's CLI has a secret of its own.
-    - >-
-      Detail: A secret that was copied with white space around it would never match, so inboxd trims it.
-    - >-
-      Detail: Variant thin differs from the default only in its test events.
+  details:
+    - Stripe's CLI has a secret of its own.
+    - A secret that was copied with white space around it would never match, so inboxd trims it.
+    - Variant thin differs from the default only in its test events.
   sources: [stripe-go webhook package, docs.stripe.com/webhooks]
   checked:
     date: 2026-12-26

@@ -12,7 +12,7 @@ facts:
   timeout: as configured for the webhook; about 5s for Auth Hooks (reported)
   retries: >-
     Supabase doesn't retry for Database Webhooks, so compare with the table regularly. Auth Hooks get up to 3 attempts
-    (reported)
+    (reported).
   no_retries: true
   pitfalls:
     - Behind inboxd, an Auth Hook allows every login.

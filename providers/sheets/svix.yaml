@@ -5,12 +5,10 @@ facts:
   category: platform
   sure: verified
   timeout: 15s (reported)
-  retries: for about 28 h, and disables an endpoint that fails for 5 days (reported)
-  pitfalls:
-    - >-
-      Detail: The key is the base64-decoded part after whsec_, not the text of the secret.
-    - >-
-      Detail: Svix sends immediately, and again after 5 s, 5 min, 30 min, 2 h, 5 h, 10 h and 10 h (reported).
+  retries: Svix retries for about 28 h, and disables an endpoint that fails for 5 days (reported).
+  details:
+    - The key is the base64-decoded part after whsec_, not the text of the secret.
+    - Svix sends immediately, and again after 5 s, 5 min, 30 min, 2 h, 5 h, 10 h and 10 h (reported).
   sources: [svix-webhooks Go library]
 
 secrets:

@@ -9,7 +9,7 @@ facts:
   sure: verified
   timeout: 15s
   retries: >-
-    once, if the connection fails. Settings after a # in the URL enable more retries
+    Twilio retries once, if the connection fails. Settings after a # in the URL enable more retries.
   no_retries: true
   pitfalls:
     - The URL must match exactly what is entered at Twilio, including https, slashes and the query.

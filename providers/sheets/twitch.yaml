@@ -8,8 +8,8 @@ facts:
   sure: verified
   timeout: a few seconds
   retries: >-
-    when it isn't sure that a notification arrived. Too many failures revoke the subscription: you get a message of
-    type revocation, and must recreate it
+    Twitch retries when it isn't sure that a notification arrived. Too many failures revoke the subscription: you get a
+    message of type revocation, and must recreate it.
   pitfalls:
     - Twitch connects only to port 443, and requires a certificate that browsers trust.
   sources: [twitchdev/twitch-cli, dev.twitch.tv]

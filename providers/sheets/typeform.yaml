@@ -6,11 +6,11 @@ facts:
   category: platform
   sure: partly
   timeout: 30s
-  retries: for 10 h, but a 404 or 410 disables the webhook immediately (reported)
+  retries: Typeform retries for 10 h, but a 404 or 410 disables the webhook immediately (reported).
   pitfalls:
     - A source that is deleted or disabled answers 404. Disable the webhook at Typeform first.
-    - >-
-      Detail: Without a secret Typeform doesn't sign, and all requests are refused.
+  details:
+    - Without a secret Typeform doesn't sign, and all requests are refused.
   sources: [typeform.com/developers]
 
 secrets:

@@ -6,7 +6,7 @@ facts:
   vendor: Uber Direct
   category: logistics
   sure: verified
-  retries: 3 to 7 times within an hour, with backoff (reported)
+  retries: Uber Direct retries 3 to 7 times within an hour, with backoff (reported).
   pitfalls:
     - Each webhook has its own signing key; test and live have different values.
     - Updates arrive out of order and more than once.

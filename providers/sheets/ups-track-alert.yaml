@@ -13,10 +13,10 @@ facts:
     - >-
       A subscription to a tracking number expires after 14 days. In UPS's example, one to an account doesn't expire.
       Events from before a subscription aren't reported.
-    - "Detail: The credential doesn't protect the body."
     - Check the Track API before you move money.
-    - >-
-      Detail: Version 2 has no destination.credential, so a source for version 1 refuses all its requests.
+  details:
+    - The credential doesn't protect the body.
+    - Version 2 has no destination.credential, so a source for version 1 refuses all its requests.
   sources: [UPS-API/api-documentation UPSTrackAlert.yaml]
   checked:
     date: 2026-12-26

@@ -9,7 +9,7 @@ facts:
   sure: verified
   retries: >-
     USPS doesn't retry, as far as is documented. A subscription whose URL can't be reached becomes SUSPENDED until you
-    enable it again
+    enable it again.
   no_retries: true
   pitfalls:
     - Notifications of a subscription without a secret are refused. Add one with PUT.

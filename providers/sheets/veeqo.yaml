@@ -6,11 +6,12 @@ facts:
   category: logistics
   sure: unverified
   pitfalls:
-    - "Detail: The token doesn't protect the body."
     - Fetch the order from the API before you move money.
     - >-
       Veeqo's API reference describes no webhooks, so it is unconfirmed that Veeqo sends any. So are the header
       X-Veeqo-Topic and the fields of this sheet.
+  details:
+    - The token doesn't protect the body.
 
 secrets:
   url_token: a long random token that you choose and append to the URL as ?token=…

@@ -8,7 +8,8 @@ facts:
   category: payment
   sure: verified
   timeout: 5s (reported)
-  retries: 15 times in 24 h, 15 s to 6 h apart. Query the order API for missed payments.
+  retries: WeChat Pay retries 15 times in 24 h, 15 s to 6 h apart.
+  missed: Query the order API for missed payments.
   pitfalls:
     - Platform certificates expire, so enter the new one in advance. The public key doesn't expire.
     - WeChat Pay occasionally sends a request with a wrong signature as a test. A valid request follows.
@@ -21,8 +22,8 @@ facts:
     - >-
       A payment is ordered with its refunds. Complaints aren't ordered with their payment, and neither are the refunds
       of a combined payment.
-    - >-
-      Detail: A service provider's tenant key is {opened:sub_mchid}.
+  details:
+    - A service provider's tenant key is {opened:sub_mchid}.
   sources: [wechatpay-apiv3/wechatpay-go, pay.weixin.qq.com, wechatpay-apiv3/wechatpay-java]
 
 variants:

@@ -7,7 +7,9 @@ facts:
   category: payment
   sure: verified
   timeout: 5s
-  retries: after 1 min, doubling up to 24 h, at most 25 times in two weeks. Responses such as 400 get only 3 attempts
+  retries: >-
+    Wise retries after 1 min, doubling up to 24 h, at most 25 times in two weeks. Responses such as 400 get only 3
+    attempts.
   pitfalls:
     - Each subscription sends its own copy of an event, with its own id. Use a business key to deliver the event once.
     - Variant by-transaction orders a dispute with its card transaction, and a Swift credit with its transfer.
@@ -16,9 +18,8 @@ facts:
       with the transfers that cause them.
     - >-
       Relayed authorisation of issued cards expects your decision in the answer, so keep it at the app's own URL.
-    - >-
-      Detail: Events without data.resource.id have no ordering key, except payout failures, card transactions and card
-      orders.
+  details:
+    - Events without data.resource.id have no ordering key, except payout failures, card transactions and card orders.
   sources: [transferwise/digital-signatures-examples, docs.wise.com]
 path_token: true
 warnings:

@@ -7,9 +7,8 @@ facts:
   category: platform
   sure: verified
   timeout: 60s
-  retries: >-
-    WooCommerce doesn't retry, and disables the webhook after more than 5 failures in a row. Compare with the REST API
-    regularly.
+  retries: WooCommerce doesn't retry, and disables the webhook after more than 5 failures in a row.
+  missed: Compare with the REST API regularly.
   no_retries: true
   pitfalls:
     - Use only letters and digits in the secret, because WooCommerce decodes HTML escapes in it.

@@ -10,7 +10,7 @@ facts:
   category: payment
   sure: verified
   timeout: 10s (access)
-  retries: for a week, with backoff up to 2 h (access). A failing event can delay or lose later ones
+  retries: Worldpay retries for a week, with backoff up to 2 h (access). A failing event can delay or lose later ones.
   pitfalls:
     - >-
       Webhooks of Account Payouts have no type or keys. They need a special answer that inboxd doesn't give, so
@@ -18,12 +18,10 @@ facts:
     - >-
       Two merchants may use the same order references. If several send to one source, add ?merchant=NAME to the URL of
       each.
-    - >-
-      Detail: Access Worldpay signs events only if you ask for it. Unsigned events are refused.
-    - >-
-      Detail: eventTimestamp has no zone. It is read as UTC.
-    - >-
-      Detail: Notifications of the Payments Gateway have no event time, so they are never detected as late.
+  details:
+    - Access Worldpay signs events only if you ask for it. Unsigned events are refused.
+    - eventTimestamp has no zone. It is read as UTC.
+    - Notifications of the Payments Gateway have no event time, so they are never detected as late.
   sources:
     - docs.worldpay.com/access/products/events
     - docs.worldpay.com/access/products/account-payouts/hmac-signature

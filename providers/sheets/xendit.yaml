@@ -7,7 +7,8 @@ facts:
   category: payment
   sure: partly
   timeout: 30s
-  retries: after 15 min, 45 min, 2 h and more, with 6 attempts. Resend missed events from the dashboard.
+  retries: Xendit retries after 15 min, 45 min, 2 h and more, with 6 attempts.
+  missed: Resend missed events from the dashboard.
   pitfalls:
     - >-
       Except for Bill Payments, the body is not signed, and all products share one token. Fetch the payment from the

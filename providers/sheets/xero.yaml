@@ -8,7 +8,7 @@ facts:
   category: platform
   sure: partly
   timeout: 5s
-  retries: with backoff for 24 h (reported), and then disables the webhook until Xero has tested it again
+  retries: Xero retries with backoff for 24 h (reported), and then disables the webhook until Xero has tested it again.
   pitfalls:
     - A request may contain events of several kinds and organisations.
     - An event contains only ids. Fetch the details from the API.

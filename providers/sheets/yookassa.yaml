@@ -6,7 +6,7 @@ facts:
   vendor: YooKassa (ЮKassa)
   category: payment
   sure: verified
-  retries: for 24 h
+  retries: YooKassa retries for 24 h.
   pitfalls:
     - Fetch the payment from the API before you fulfil an order. The token authenticates the sender, but not the body.
     - >-
@@ -17,11 +17,11 @@ facts:
       The attempts to pay for one order aren't ordered if each is a new payment. To order them, set metadata.order_id
       in each payment, and use the settings {"ordering_key": ["{json:object.metadata.order_id}",
       "{json:object.payment_id}", "{json:object.id}"]}. Refunds may then overtake their payment.
+  details:
+    - YooKassa accepts only the status 200.
     - >-
-      Detail: YooKassa accepts only the status 200.
-    - >-
-      Detail: A notification has no time of its own. payment.waiting_for_capture and payment.canceled both get the time
-      of the payment's creation, so neither is marked late after the other.
+      A notification has no time of its own. payment.waiting_for_capture and payment.canceled both get the time of the
+      payment's creation, so neither is marked late after the other.
   sources: [yoomoney/yookassa-sdk-php, yookassa.ru/developers/using-api/webhooks]
 
 variants:

@@ -8,15 +8,16 @@ facts:
   sure: partly
   timeout: 12s (reported)
   retries: >-
-    up to 3 times after 409, 429 and 503, and 5 times after a timeout. Many errors pause sending for a few seconds
-    (reported)
+    Zendesk retries up to 3 times after 409, 429 and 503, and 5 times after a timeout. Many errors pause sending for a
+    few seconds (reported).
   pitfalls:
     - >-
       Tests before the webhook is saved are signed with a publicly known secret, and are refused. Don't enter that
       secret.
+  details:
     - >-
-      Detail: You write the body that a trigger or automation sends. Include the ticket's id and its update time, so
-      that handlers can distinguish events.
+      You write the body that a trigger or automation sends. Include the ticket's id and its update time, so that
+      handlers can distinguish events.
   sources: [developer.zendesk.com]
 
 # In the body of a trigger, id may be the ticket's.

@@ -7,7 +7,7 @@ facts:
   category: platform
   sure: partly
   timeout: 3s
-  retries: after 5, 20 and 60 minutes
+  retries: Zoom retries after 5, 20 and 60 minutes.
   pitfalls:
     - Zoom validates the URL again every 72 hours, and inboxd answers automatically.
   sources: [developers.zoom.us, zoom/rivet-javascript]

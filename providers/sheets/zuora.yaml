@@ -9,8 +9,9 @@ facts:
   sure: partly
   timeout: 15s, and another 10s to connect
   retries: >-
-    as the callout settings say, but only after a network error, 403, 408, 429 or 5xx, so not after a wrong password or
-    token. Resend from the callout history, and compare with the API regularly.
+    Zuora retries as the callout settings say, but only after a network error, 403, 408, 429 or 5xx, so not after a
+    wrong password or token.
+  missed: Resend from the callout history, and compare with the API regularly.
   pitfalls:
     - Without the header Zuora-Notification-Id, each retry is a new message.
     - Check with the API before you act on a callout.
@@ -19,8 +20,9 @@ facts:
       If your tenant lets Zuora read success in the answer, your app may report a failure with 200. To retry those
       events, connect with the settings {"answer": {"failed": [{"value": "{json:success}", "equals": "false"}],
       "failed_text": "success set to false"}}.
+  details:
     - >-
-      Detail: Unless preemptive authentication is enabled, the first request has no credentials. inboxd responds with a
+      Unless preemptive authentication is enabled, the first request has no credentials. inboxd responds with a
       challenge, and Zuora resends the request with credentials.
   sources:
     - docs.zuora.com/zuora-platform/extensibility/events-and-notifications/notifications/callout-notification-overview

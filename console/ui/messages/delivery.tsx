@@ -33,21 +33,21 @@ function Retried({ d, seq }: { d: Delivery; seq: number }): JSX.Element | null {
 
 // Waits says why a delivery isn't being sent, behind which message, and until when.
 function Waits({ of: { reason, behind, until } }: { of: Schemas['Wait'] }): JSX.Element {
-  const name = `message ${behind}`
-  const [before, after] = behind === undefined ? [reason] : reason.split(name)
   return (
     <p class="waits">
-      {before}
-      {after === undefined ? null : (
-        <a class="link" href={link('/messages/' + behind)}>
-          {name}
-        </a>
-      )}
-      {after}
+      {reason}
       {until === undefined ? null : (
         <>
           {' The next attempt is due '}
           <Time at={until} relative />.
+        </>
+      )}
+      {behind === undefined ? null : (
+        <>
+          {' '}
+          <a class="link" href={link('/messages/' + behind)}>
+            Open message {behind}
+          </a>
         </>
       )}
     </p>

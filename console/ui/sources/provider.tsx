@@ -75,18 +75,19 @@ export function Warnings({ items = [] }: { items: string[] | undefined }): JSX.E
 
 // Vendor shows a provider's set-up instructions, timeout, retry policy and pitfalls.
 export function Vendor({ of: p, open = false }: { of: Schemas['Provider']; open?: boolean }): JSX.Element {
-  const { vendor, timeout, retries, pitfalls = [] } = p.facts
+  const { vendor, timeout, retries, missed, pitfalls = [], details = [] } = p.facts
+  const notes = [missed ?? [], pitfalls, details].flat()
   return (
     <section>
       {open ? null : <h2>Set-up at {vendor}</h2>}
       <p class="about">{sentence(p.about)}</p>
-      {timeout === undefined && retries === undefined && pitfalls.length === 0 ? null : (
+      {timeout === undefined && retries === undefined && notes.length === 0 ? null : (
         <details>
           <summary>Notes on {vendor}</summary>
           <ul class="facts-list">
             {timeout === undefined ? null : <li>Response timeout: {timeout}.</li>}
             {retries === undefined ? null : <li>Retries: {sentence(retries)}</li>}
-            {pitfalls.map(f => (
+            {notes.map(f => (
               <li key={f}>{sentence(f)}</li>
             ))}
           </ul>

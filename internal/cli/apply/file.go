@@ -141,8 +141,6 @@ func (f *configuration) locate(refusal *client.Error) error {
 var (
 	entryPath = regexp.MustCompile(`^((source|handler)s\[\d+\])\.?(.*)$`)
 	listIndex = regexp.MustCompile(`\[\d+\]`)
-	// entryMention is how the API names another entry, at the end of a detail.
-	entryMention = regexp.MustCompile(`\b(?:source|handler)s\[\d+\]$`)
 )
 
 // describe returns a line such as "inboxd.yaml:12: handler books: timeout: must be …".
@@ -159,8 +157,10 @@ func (f *configuration) describe(e client.FieldError) string {
 	if field != "" {
 		parts = append(parts, field)
 	}
-	if at, ok := f.document.Locate(entryMention.FindString(e.Detail)); ok && field == "name" {
-		e.Detail = entryMention.ReplaceAllLiteralString(e.Detail, "the entry at "+at.String())
+	if e.SameAs != nil {
+		if at, ok := f.document.Locate(*e.SameAs); ok {
+			e.Detail = "is also the name of the entry at " + at.String()
+		}
 	}
 	return cli.Printable(strings.Join(append(parts, strings.ReplaceAll(e.Detail, "\n", " ")), ": "))
 }

@@ -20,16 +20,11 @@ type providerSection struct {
 }
 
 func newProviderSection(catalog *providers.Catalog, p *providers.Provider) (providerSection, error) {
-	vendor, _, _ := strings.Cut(p.Facts.Vendor, " (")
-	vendor, _, _ = strings.Cut(vendor, " and ")
-	if p.Facts.Category == "generic" {
-		vendor = "The sender"
-	}
 	if p.Name == inbox.ProviderQueue {
 		return providerSection{
 			Purpose: "Create a source that reads a [queue](queues.md)",
 			Command: "inboxd sources create orders --provider queue --queue 'amqp://localhost/?queue=orders'",
-			Outage:  outageText(vendor, p), Notes: providerNotes(p, providers.Variant{}, nil),
+			Outage:  outageText(p), Notes: providerNotes(p, providers.Variant{}, nil),
 		}, nil
 	}
 	source := inbox.Source{Provider: p.Name}
@@ -43,7 +38,7 @@ func newProviderSection(catalog *providers.Catalog, p *providers.Provider) (prov
 	return providerSection{
 		Purpose: "[Connect](#connect-a-provider) " + cli.MarkdownText(p.Facts.Vendor),
 		Command: connectLine(p, plan, source.Variant != ""),
-		Outage:  outageText(vendor, p),
+		Outage:  outageText(p),
 		Notes: append(providerNotes(p, plan.Variant, catalog.VariantWarnings(p.Name, plan.Variant.Name)),
 			urlNotes(catalog, p)...),
 	}, nil
@@ -98,28 +93,17 @@ func connectLine(p *providers.Provider, plan connect.Plan, needsVariant bool) st
 	return line
 }
 
-// outageText turns the fact retries into sentences. The fact continues "The vendor retries", unless it begins with a
-// capital letter. It ends with a full stop if it says what becomes of missed events.
-func outageText(vendor string, p *providers.Provider) string {
-	text := p.Facts.Retries
-	if text == "" {
-		text = vendor + " has an unknown retry policy"
-	} else if first := text[0]; first < 'A' || first > 'Z' {
-		text = vendor + " retries " + text
-	}
+// outageText says how the vendor retries, and what becomes of the events that inboxd misses.
+func outageText(p *providers.Provider) string {
+	retries := cmp.Or(p.Facts.Retries, "The retry policy is unknown.")
 	switch {
-	case strings.HasSuffix(text, "."):
-		return text
+	case p.Facts.Missed != "":
+		return retries + " " + p.Facts.Missed
 	case p.Events != nil: // the page adds the gap check
-		return text + "."
-	case p.Facts.Retries == "":
-		return text + ", so assume that a missed webhook is lost."
+		return retries
 	}
-	return text + ". Assume that missed events are lost."
+	return retries + " Assume that missed events are lost."
 }
-
-// detailPrefix begins the pitfalls that the page leaves to inboxd providers show.
-const detailPrefix = "Detail: "
 
 // providerNotes returns the warnings of a variant, and then the provider's pitfalls. The section "Unsigned parts" has
 // the advice that several warnings share.
@@ -142,10 +126,5 @@ func providerNotes(p *providers.Provider, v providers.Variant, warnings []provid
 	if v.Unsigned && !warnsOfBody {
 		notes = append(notes, "The body [isn't signed](#unsigned-parts).")
 	}
-	for _, pitfall := range p.Facts.Pitfalls {
-		if !strings.HasPrefix(pitfall, detailPrefix) {
-			notes = append(notes, pitfall)
-		}
-	}
-	return notes
+	return append(notes, p.Facts.Pitfalls...)
 }

@@ -157,6 +157,7 @@ func (cmd *providersShow) Run(c *cli.IO) error {
 		for _, fact := range [][2]string{
 			{"Timeout", p.Facts.Timeout},
 			{"Retries", p.Facts.Retries},
+			{"Missed events", p.Facts.Missed},
 			{"Checked against vendor", p.Facts.Sure},
 			{"All notifications checked", checkedText(p.Facts)},
 		} {
@@ -164,7 +165,7 @@ func (cmd *providersShow) Run(c *cli.IO) error {
 				fmt.Fprintf(w, "%s\t%s\n", fact[0], fact[1])
 			}
 		}
-		for _, pitfall := range append(urlNotes(catalog, p), p.Facts.Pitfalls...) {
+		for _, pitfall := range append(urlNotes(catalog, p), p.Facts.Notes()...) {
 			fmt.Fprintf(w, "Note\t%s\n", pitfall)
 		}
 		showEventList(w, p.Events)
