@@ -50,7 +50,7 @@ func TestProvidersPage(t *testing.T) {
 		{"supabase", " --variant db-webhook-header "},
 		{"paypal", "The [signature](#unsigned-parts) doesn't protect the body.\n"},
 		{"veeqo", "- The body [isn't signed](#unsigned-parts).\n- Fetch the order"},
-		{"veeqo", "Veeqo has an unknown retry policy, so assume that a missed webhook is lost.\n"},
+		{"veeqo", "The retry policy is unknown. Assume that missed events are lost.\n"},
 		{"zoom", "Zoom retries after 5, 20 and 60 minutes. Assume that missed events are lost.\n"},
 		{"woocommerce", "WooCommerce doesn't retry, and disables"},
 	} {
