@@ -60,6 +60,9 @@ func TestEach(t *testing.T) {
 		})
 		time.Sleep(time.Hour)
 		stop()
+
+		mu.Lock() // stop doesn't wait for a late effect
+		defer mu.Unlock()
 		seen[strings.Join(events, " ")] = true
 	})
 
