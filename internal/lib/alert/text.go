@@ -19,9 +19,10 @@ func fit(text string, limit int, escape *strings.Replacer) string {
 	if text == "" { // services refuse an empty text
 		return "(no text)"
 	}
+	steps := endWithCode.FindString(text)
 	for keep := limit; ; keep = keep * 9 / 10 {
 		// Cut before defusing, because a cut can turn a harmless word into a host name.
-		result := defuse(shorten(text, keep))
+		result := defuse(shorten(text, steps, keep))
 		if escape != nil {
 			result = escape.Replace(result)
 		}
@@ -35,12 +36,11 @@ func fit(text string, limit int, escape *strings.Replacer) string {
 var endWithCode = regexp.MustCompile("[^.?`]{0,40}(?:`[^`]*`[^.?`]{0,40})+\\.$")
 
 // shorten returns about keep bytes of text. The steps at its end stay, if they leave room for the cause.
-func shorten(text string, keep int) string {
+func shorten(text, steps string, keep int) string {
 	if len(text) <= keep {
 		return text
 	}
 
-	steps := endWithCode.FindString(text)
 	if len(steps) > keep*2/3 {
 		steps = ""
 	}
