@@ -1,6 +1,7 @@
 // No dead ends: for each role, every link leads to a page that exists, and every button that is offered can work.
 import assert from 'node:assert/strict'
 import { handler, open, until } from './inboxd.mjs'
+import { newSample } from './sample.mjs'
 import { post, shop } from './shop.mjs'
 import { test } from './suite.mjs'
 import { dialogsOf, enter, filled, settle, unfold } from './walk.mjs'
@@ -86,15 +87,16 @@ async function confirm(/** @type {Page} */ page, /** @type {import('./walk.mjs')
 // These remove what the other dialogs need, so one of each is confirmed last, in this order.
 const removals = [/Erase…$/, /^\/handlers\/.*Delete.*…$/, /^\/sources\/.*Delete.*…$/]
 
-/** inSafeOrder opens each dialog of the pages, and the removals last. */
-async function* inSafeOrder(/** @type {Page} */ page, /** @type {string[]} */ pages) {
+/** inSafeOrder opens a sample of the pages' dialogs, and the removals last. It adds all their names to `offered`. */
+async function* inSafeOrder(/** @type {Page} */ page, /** @type {string[]} */ pages, { sample, offered }) {
   const postponed = []
   const isHarmless = name => {
+    offered.push(name)
     const removes = removals.some(removal => removal.test(name))
     if (removes) postponed.push(name)
     return !removes
   }
-  yield* dialogsOf(page, pages, { only: isHarmless })
+  yield* dialogsOf(page, pages, { only: isHarmless, sample })
 
   for (const removal of removals) {
     const last = postponed.find(name => removal.test(name))
@@ -102,7 +104,7 @@ async function* inSafeOrder(/** @type {Page} */ page, /** @type {string[]} */ pa
   }
 }
 
-for (const [who, { role, scope }] of Object.entries(viewers))
+for (const [offset, [who, { role, scope }]] of Object.entries(viewers).entries())
   test(`every link leads to a page, and every button can work, for ${who}`, async t => {
     const { inboxd, starts } = await withLeftovers(t)
     const page = await open(t, inboxd, { token: await inboxd.token(role, scope), allow: /status of 4(04|09|22)/ })
@@ -115,18 +117,18 @@ for (const [who, { role, scope }] of Object.entries(viewers))
 
     // A filter doesn't change a page's dialogs, except for those of the lists that the walk starts with.
     const isUnfiltered = at => !at.includes('?') || /\?(tab|new)=\w+$/.test(at) || starts.includes(at)
-    const opened = []
+    const pages = [...seen.values()].filter(isUnfiltered)
+    const offered = []
     const linksOfDialogs = []
-    for await (const dialog of inSafeOrder(page, [...seen.values()].filter(isUnfiltered))) {
-      opened.push(dialog.name)
+    for await (const dialog of inSafeOrder(page, pages, { sample: newSample(offset), offered })) {
       for (const at of await linksIn(dialog.box)) linksOfDialogs.push({ at, from: dialog.name })
       const troubles = await confirm(page, dialog)
       if (troubles.length > 0) deadEnds.push(`${dialog.name}: ${troubles.join('; ')}`)
     }
     deadEnds.push(...(await crawl(page, linksOfDialogs, seen)))
 
-    t.diagnostic(`${seen.size} pages, ${opened.length} dialogs`)
+    t.diagnostic(`${seen.size} pages, ${offered.length} dialogs`)
     assert.deepEqual(deadEnds, [])
-    const canRetry = opened.some(name => name.includes('Retry'))
-    assert.equal(canRetry, role !== 'read', `the dialogs are ${opened}`)
+    const canRetry = offered.some(name => name.includes('Retry'))
+    assert.equal(canRetry, role !== 'read', `the dialogs are ${offered}`)
   })

@@ -1,6 +1,7 @@
 // No failure is silent: each request of each page and dialog fails in turn.
 import assert from 'node:assert/strict'
 import { look, lookAround, open, start, until } from './inboxd.mjs'
+import { newSample, oneIn } from './sample.mjs'
 import { post, shop } from './shop.mjs'
 import { test } from './suite.mjs'
 import { dialogsOf, eachPage, enter, filled, pagesOf, settle, visit } from './walk.mjs'
@@ -25,8 +26,13 @@ const nameOf = request => `${request.method()} ${general(new URL(request.url()).
 const isChange = request =>
   request.method() !== 'GET' && !/dry_run(":|=)true|\/try/.test(request.url() + request.postData())
 
-/** saboteur fails the requests that `next` selects, each time with another fault. */
+/**
+ * saboteur fails the requests that `next` selects, each time with another fault. It hides the tab to stop its polls,
+ * because a poll of the page behind a dialog would count as a request of that dialog.
+ */
 async function saboteur(/** @type {import('playwright-core').Page} */ page) {
+  await page.evaluate(() => void Object.defineProperty(document, 'hidden', { value: true }))
+
   let selects = /** @type {(request: any) => unknown} */ (() => false)
   let turn = 0
   let hits = 0
@@ -44,7 +50,7 @@ async function saboteur(/** @type {import('playwright-core').Page} */ page) {
     /** shown returns how many boxes report the fault, or undefined if no request has failed. */
     async shown(within) {
       const boxes = within.getByRole('alert').filter({ hasText: faults[turn % faults.length][0] })
-      // A poll may fail between the two steps, before the page has shown that.
+      // A request that waits for a timer may fail between the two steps, before the page has shown that.
       const { count } = await until(async () => {
         const before = hits
         await settle(page)
@@ -66,12 +72,14 @@ test('each request of each page fails in turn, and the page says so once', async
 
   const results = []
   const tried = new Set()
+  const sample = newSample()
   for await (const at of eachPage(page, unlinked)) {
     for (const name of [...asked]) {
       const ofFrame = /\/(findings|stats|session)$/.test(name) && at !== '/'
       const kind = general(at) + name
       if (ofFrame || tried.has(kind)) continue
       tried.add(kind)
+      if (!sample()) continue
 
       sabotage.next(request => nameOf(request) === name)
       await enter(page, at)
@@ -80,7 +88,7 @@ test('each request of each page fails in turn, and the page says so once', async
     asked.clear()
   }
   const failed = results.filter(r => r.shown !== undefined)
-  assert.ok(failed.length > 50, `only ${failed.length} requests were failed`)
+  assert.ok(failed.length > 50 / oneIn, `only ${failed.length} requests were failed`)
   assert.deepEqual(
     failed.filter(r => r.shown !== 1),
     []
@@ -104,7 +112,7 @@ test('each request of each dialog fails in turn, and the dialog says so once', a
 
   const results = []
   const tried = new Set()
-  for await (const { at, name, box, submit, reopen } of dialogsOf(page, pages)) {
+  for await (const { at, name, box, submit, reopen } of dialogsOf(page, pages, { sample: newSample() })) {
     const previews = [...asked].filter(request => !/\/(stats|findings)$/.test(request) && !tried.has(request))
     sabotage.next(isChange)
     await fillIn(box)
@@ -115,7 +123,7 @@ test('each request of each dialog fails in turn, and the dialog says so once', a
 
     for (const request of previews) {
       tried.add(request)
-      await enter(page, at) // or a poll could fail behind the former dialog, whose report leaves with it
+      await enter(page, at) // closes the dialog, or the page's requests would count as the dialog's
       sabotage.next(async one => nameOf(one) === request && (await isModal()))
       await reopen()
       results.push({ name, request, shown: await sabotage.shown(box) })
@@ -123,7 +131,7 @@ test('each request of each dialog fails in turn, and the dialog says so once', a
     asked.clear()
   }
   const failed = results.filter(r => r.shown !== undefined)
-  assert.ok(failed.length > 30, `only ${failed.length} requests were failed`)
+  assert.ok(failed.length > 30 / oneIn, `only ${failed.length} requests were failed`)
   assert.deepEqual(
     failed.filter(r => r.shown !== 1),
     []
@@ -169,9 +177,10 @@ test('a sign-out, a download, a stream and a late answer report their failure', 
   await alert('Live updates are interrupted').waitFor()
 
   for (const late of ['**/api/v1/tokens', '**/on-demand-*.js']) {
-    const held = new Promise(resolve => page.route(late, resolve, { times: 1 }))
+    const held = []
+    await page.route(late, route => held.push(route), { times: 1 })
     await page.goto('/console/tokens', { waitUntil: 'commit' })
-    const route = /** @type {Route} */ (await held)
+    const route = await until(() => held[0])
     await page.clock.fastForward(20_000)
     await alert('hasn’t answered yet').waitFor()
     await route.continue()

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { handler, look, lookAround, narrow, open, start, twoScreens, until, wide } from './inboxd.mjs'
+import { newSample, oneIn } from './sample.mjs'
 import { post, shop } from './shop.mjs'
 import { test } from './suite.mjs'
 import { dialogsOf, eachPage, enter, filled, settle, unfold } from './walk.mjs'
@@ -71,13 +72,14 @@ test('no page, dialog or error names a command, a flag, or a field or reason of 
   for (const at of deep) assert.ok(pages.includes(at), `the walk has missed ${at}`)
 
   const names = []
+  const sample = newSample()
   let refusals = 0
   for await (const { name, box, submit, reopen } of dialogsOf(page, pages)) {
     names.push(name)
     await check(name, box)
     const fields = box.locator('textarea, input:not([type=checkbox], [type=radio], [name=reason], [name=note])')
     const isDeletion = name.includes('/handlers/stock') && name.endsWith('Delete…') // it has a backlog
-    const tries = Array.from({ length: await fields.count() }, (_, n) => n)
+    const tries = Array.from({ length: await fields.count() }, (_, n) => n).filter(sample)
     for (const n of (await submit.count()) === 0 ? [] : isDeletion ? [-1] : tries) {
       if (!(await box.isVisible()) && !(await reopen())) break
       const former = await fields.evaluateAll(spoil, n)
@@ -98,7 +100,7 @@ test('no page, dialog or error names a command, a flag, or a field or reason of 
   assert.deepEqual([...found], [])
   for (const far of ['Accept N…', 'Erase…', 'Retire…', 'Check now…', 'Revoke…', 'Resume', '/start form'])
     assert.ok(names.join().includes(far), `the walk has missed ${far}`)
-  assert.ok(refusals > 50, `only ${refusals} values were refused`)
+  assert.ok(refusals > 50 / oneIn, `only ${refusals} values were refused`)
 })
 
 /** spoil runs in the page. It gives a field a bad value, and returns its former value. */

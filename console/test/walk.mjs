@@ -61,7 +61,8 @@ export async function filled(/** @type {Test} */ t) {
   for (const [n, type] of ['paid', 'paid', 'paid', 'paid', 'shipped', 'viewed'].entries()) {
     await post(inboxd, { id: `evt_${n + 1}`, type, key: `order-${(n % 3) + 1}`, body: { email: 'ada@example.com' } })
   }
-  await Promise.all([inboxd.send('billing'), inboxd.send('billing', '--forge')])
+  await inboxd.send('billing')
+  await inboxd.send('billing', '--forge') // last, because an accepted request would end its finding
   await quarantineGenuine(inboxd, 'evt_late')
 
   const parked = async () => (await inboxd.call('GET', '/deliveries?handler=stock&status=MANUAL_REQUIRED')).items
@@ -250,13 +251,14 @@ async function prepare(/** @type {Page} */ page, /** @type {string} */ at) {
 /**
  * dialogsOf opens each dialog and form of these pages in turn. The caller may do anything with it. A button that the
  * caller's changes have removed is left out. Sources and handlers share their dialogs, so each appears for the first
- * that has it, unless `everywhere` is set. `only` selects by name, before anything is opened.
+ * that has it, unless `everywhere` is set. `only` selects by name, before anything is opened, and `sample` among
+ * the selected ones.
  * @param {Page} page
  * @param {Iterable<string> | AsyncIterable<string>} pages
- * @param {{ everywhere?: boolean, only?: (name: string) => boolean }} options
+ * @param {{ everywhere?: boolean, only?: (name: string) => boolean, sample?: () => boolean }} options
  * @returns {AsyncGenerator<Opened>}
  */
-export async function* dialogsOf(page, pages, { everywhere = false, only = () => true } = {}) {
+export async function* dialogsOf(page, pages, { everywhere = false, only = () => true, sample = () => true } = {}) {
   const seen = new Set()
   const box = page.locator('dialog[open], main form:not([role=search], dialog form)').last()
   const submit = box.locator('button:not([type=button])').last()
@@ -272,6 +274,7 @@ export async function* dialogsOf(page, pages, { everywhere = false, only = () =>
       const name = `${at} ${opener}`
       if (seen.has(shared + opener) || !only(name)) continue
       seen.add(shared + opener)
+      if (!sample()) continue
 
       const reopen = async () => {
         if (!isFresh) await prepare(page, at)

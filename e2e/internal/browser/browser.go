@@ -37,7 +37,9 @@ func subjectOf(name string) string {
 	switch name {
 	case "walk-counting", "walk-dead-ends", "walk-promises":
 		return "actions"
-	case "walk-failures", "walk-stale", "walk-words":
+	case "walk-failures":
+		return "failures"
+	case "walk-stale", "walk-words":
 		return "walks"
 	case "erasure", "failing-app", "lookup", "messages", "outage", "parked", "retry", "selection", "charts", "overview",
 		"replay-failed", "scans", "next-steps":
