@@ -154,7 +154,7 @@ func TestReadLimitsWhatAliasesExpandTo(t *testing.T) {
 
 func TestReadRefusesDeepNesting(t *testing.T) {
 	for _, value := range []string{
-		strings.Repeat("[", 200_000),
+		strings.Repeat("[", 190_000),
 		strings.Repeat("{a: ", 50_000),
 		"\n" + strings.Repeat("- ", 100_000) + "b",
 		strings.Repeat("[", 9000) + strings.Repeat("]", 9000),

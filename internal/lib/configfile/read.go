@@ -41,10 +41,11 @@ type Document struct {
 	// Expansions has the values that contained a variable, by path.
 	Expansions map[string]Expansion
 
-	getenv    func(name string) string
-	positions map[string]Position // by path, such as "sources[2].access.networks[0]"
-	added     int                 // the bytes of all converted values, minus the bytes of the files
-	expanded  int                 // the bytes that variables have added
+	getenv     func(name string) string
+	positions  map[string]Position // by path, such as "sources[2].access.networks[0]"
+	added      int                 // the bytes of all converted values, minus the bytes of the files
+	expanded   int                 // the bytes that variables have added
+	separators int                 // in all files; see checkSize
 }
 
 // Locate returns the position of the value at a path. If there is no such value, it returns that of the nearest parent.
@@ -120,10 +121,12 @@ func (d *Document) read(name string, file io.Reader) error {
 		return fmt.Errorf("read %s: %w", name, err)
 	}
 	r := &reader{Document: d, file: name, aliased: make(map[*yaml.Node]bool), checked: make(map[*yaml.Node]bool)}
+	r.values = len(d.positions) // those of the earlier files
 	if len(content) > maxFile {
 		return fmt.Errorf("%s: the file is larger than %d MiB", name, maxFile>>20)
 	}
 	text := r.decodeText(content)
+	r.checkSize(text)
 	if r.errs != nil {
 		return errors.Join(r.errs...)
 	}
@@ -176,15 +179,22 @@ func (r *reader) fail(line int, format string, args ...any) {
 func (r *reader) decodeText(content []byte) []byte {
 	text := saved.Text(content)
 	// Files that were concatenated have a byte order mark at the start of a line. Old Mac files end lines with CR.
-	text = []byte(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)))
-	text = bytes.TrimSuffix(bytes.ReplaceAll(text, []byte("\n\ufeff"), []byte("\n")), []byte("\x1a"))
-	for i, line := range bytes.Split(text, []byte("\n")) {
+	for _, lineEnd := range [][]byte{[]byte("\r\n"), []byte("\r"), []byte("\n\ufeff")} {
+		if bytes.Contains(text, lineEnd) { // ReplaceAll always copies
+			text = bytes.ReplaceAll(text, lineEnd, []byte("\n"))
+		}
+	}
+	text = bytes.TrimSuffix(text, []byte("\x1a"))
+
+	number := 0
+	for line := range bytes.Lines(text) {
+		number++
 		if !utf8.Valid(line) || bytes.ContainsRune(line, 0) {
-			r.fail(i+1, "the text is not UTF-8. Save the file as UTF-8")
+			r.fail(number, "the text is not UTF-8. Save the file as UTF-8")
 			break
 		}
 		if noBreakIndent.Match(line) {
-			r.fail(i+1, "the line has a no-break space (U+00A0) where YAML needs a normal space")
+			r.fail(number, "the line has a no-break space (U+00A0) where YAML needs a normal space")
 			break
 		}
 	}
@@ -266,8 +276,7 @@ func (r *reader) addRoot(root *yaml.Node) {
 type member struct{ key, value *yaml.Node }
 
 const (
-	maxDepth  = 32
-	maxValues = 1_000_000
+	maxDepth = 32
 	// maxAdded is how many bytes aliases may add to all files together. Variables may add as many.
 	maxAdded = 8 << 20
 	// usualPath is longer than the path of any setting. Each value's path is kept, so longer ones count as added bytes.
@@ -291,8 +300,10 @@ func (r *reader) tooLarge(line, depth, size int) bool {
 	switch {
 	case r.added > maxAdded:
 		r.fail(line, "aliases expand to more than %d MiB", maxAdded>>20)
-	case depth > maxDepth || r.values > maxValues:
-		r.fail(line, "the values are nested too deeply, or aliases expand to too many")
+	case depth > maxDepth:
+		r.fail(line, "the values are nested too deeply: the limit is %d levels", maxDepth)
+	case r.values > maxValues:
+		r.fail(line, "the configuration has more than %d values after its aliases expand", maxValues)
 	default:
 		return false
 	}
