@@ -88,7 +88,7 @@ func (s *server) CreateErasure(
 	if !filters.Read(in.Filter).HasCondition() && in.Filter.Status == nil {
 		return nil, invalid("filter", "must have a condition")
 	}
-	if _, err := parseSelection(counted.Erase, in.Selection, in.DryRun); err != nil {
+	if err := checkSelection(counted.Erase, in.Selection, in.DryRun); err != nil {
 		return nil, err
 	}
 	e := &inbox.Erasure{

@@ -57,7 +57,7 @@ func TestParseRefuses(t *testing.T) {
 		"other text":        {"all", counted.ErrMalformed},
 		"a cut text":        {valid[:len(valid)-4], counted.ErrMalformed},
 		"an empty page":     {valid + ",", counted.ErrMalformed},
-		"too many items":    {strings.Repeat(large+",", 20) + large, counted.ErrMalformed},
+		"too many items":    {strings.Repeat(large+",", 20) + large, counted.ErrTooLarge},
 		"a discard's count": {(&counted.Set{Action: "discard"}).String(), counted.ErrOtherAction},
 	} {
 		if _, err := counted.Parse("retry", c.text); !errors.Is(err, c.want) {

@@ -3,6 +3,8 @@
 package erasure
 
 import (
+	"sync/atomic"
+
 	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/lib/seal"
@@ -17,6 +19,8 @@ type DB struct {
 	keys     *seal.Keyring
 	reader   browse.Reader
 	openHead OpenHead
+
+	parsed atomic.Pointer[parsedSelection] // nil unless a bound erasure runs
 }
 
 // NewDB returns a DB that runs its statements on pool.

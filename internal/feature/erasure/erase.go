@@ -89,11 +89,6 @@ func (e *eraser) erase(ctx context.Context, tx pgx.Tx, messages, requests []int6
 	if err := delivery.LockReplays(ctx, tx, numbersOf(e.targets)...); err != nil {
 		return err
 	}
-	if !e.discard { // otherwise repairs are discarded below, where all lanes are locked at once
-		if err := delivery.WithdrawErased(ctx, tx, numbersOf(e.targets)); err != nil {
-			return err
-		}
-	}
 	unfinished, err := unfinishedOf(ctx, tx, e.targets)
 	if err != nil {
 		return err
@@ -118,9 +113,6 @@ func (e *eraser) plan(ctx context.Context, conn pg.Conn, messages, requests []in
 	unfinished, err := unfinishedOf(ctx, conn, e.targets)
 	if err != nil {
 		return err
-	}
-	if !e.discard {
-		unfinished = slices.DeleteFunc(unfinished, func(d unfinishedDelivery) bool { return d.IsWaitingRepair })
 	}
 	return e.decide(ctx, conn, unfinished, requests)
 }
@@ -299,13 +291,11 @@ type unfinishedDelivery struct {
 	inbox.DeliveryID
 	Name   string // the handler's
 	Status inbox.Status
-
-	IsWaitingRepair bool
 }
 
 const (
 	readUnfinishedOf = `
-SELECT d.id, d.handler_id, h.name, d.status, d.repair IS TRUE AND d.owner IS NULL
+SELECT d.id, d.handler_id, h.name, d.status
 FROM delivery AS d JOIN handler AS h ON h.id = d.handler_id
 WHERE d.id = ANY (@ids) ORDER BY d.id, d.handler_id`
 

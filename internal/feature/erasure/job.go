@@ -166,6 +166,9 @@ func (db *DB) RunningErasures(ctx context.Context) ([]int64, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read running erasures: %w", pg.MapError(err))
 	}
+	if last := db.parsed.Load(); last != nil && !slices.Contains(ids, last.erasure) {
+		db.parsed.Store(nil)
+	}
 	return ids, nil
 }
 
@@ -299,7 +302,7 @@ func (db *DB) stepErasure(ctx context.Context, job *storedErasure) error {
 				}
 			}
 			if page.next == nil && e.confirmed != nil {
-				if err := countSkipped(ctx, tx, job.ID, e.confirmed); err != nil {
+				if err := countSkipped(ctx, tx, job, e.confirmed); err != nil {
 					return err
 				}
 			}

@@ -2,6 +2,7 @@ package erasure
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -40,6 +41,13 @@ func (db *DB) restAfter(ctx context.Context, next *inbox.ErasureCursor) (*counte
 
 const readSelection = `SELECT selection FROM erasure WHERE id = @id`
 
+// parsedSelection is kept between the steps of an erasure. One of a million messages has 5,000 steps.
+type parsedSelection struct {
+	erasure int64
+	text    string // is compared, because a failover can give an erasure's number to another one
+	set     *counted.Set
+}
+
 // countedFor returns what an erasure is bound to, or nil. The column can be large, so only this reads it.
 func (db *DB) countedFor(ctx context.Context, e *storedErasure) (*counted.Set, error) {
 	if !e.bound {
@@ -49,7 +57,15 @@ func (db *DB) countedFor(ctx context.Context, e *storedErasure) (*counted.Set, e
 	if err := db.pool.QueryRow(ctx, readSelection, pg.Planned, pgx.StrictNamedArgs{"id": e.ID}).Scan(&text); err != nil {
 		return nil, err
 	}
-	return counted.Parse(counted.Erase, text)
+	if last := db.parsed.Load(); last != nil && last.text == text {
+		return last.set, nil
+	}
+
+	set, err := counted.Parse(counted.Erase, text)
+	if err == nil {
+		db.parsed.Store(&parsedSelection{e.ID, text, set})
+	}
+	return set, err
 }
 
 // isConfirmed reports whether a message, which is the first item, may be erased with its unfinished deliveries.
@@ -90,13 +106,21 @@ func addNumbers(listed, numbers []int64) (_ []int64, added int64) {
 // messages themselves last.
 const noteSkipped = `
 UPDATE erasure
-SET skipped = (SELECT count(*) FROM inbox_message
-               WHERE id = ANY (ARRAY(SELECT c.id FROM unnest(@ids::bigint[]) AS c (id)
-                                     WHERE NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = c.id))))
+SET skipped = skipped + (SELECT count(*) FROM inbox_message
+                         WHERE id = ANY (ARRAY(SELECT c.id FROM unnest(@ids::bigint[]) AS c (id)
+                                               WHERE NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = c.id))))
 WHERE id = @id`
 
-func countSkipped(ctx context.Context, tx pgx.Tx, erasure int64, confirmed *counted.Set) error {
-	ids := pg.Column(confirmed.Items, func(item *counted.Item) int64 { return item.ID })
-	_, err := tx.Exec(ctx, noteSkipped, pg.Planned, pgx.StrictNamedArgs{"id": erasure, "ids": ids})
-	return err
+// skippedPage is the number of messages in one statement, which limits its memory.
+const skippedPage = 20_000
+
+func countSkipped(ctx context.Context, tx pgx.Tx, e *storedErasure, confirmed *counted.Set) error {
+	existed := confirmed.Between(math.MinInt64, e.top)
+	ids := pg.Column(existed, func(item *counted.Item) int64 { return item.ID })
+	for page := range slices.Chunk(slices.Compact(ids), skippedPage) {
+		if _, err := tx.Exec(ctx, noteSkipped, pg.Planned, pgx.StrictNamedArgs{"id": e.ID, "ids": page}); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -71,6 +71,26 @@ func TestBoundErasure(t *testing.T) {
 	}
 }
 
+// TestLargeSelectionCountsEachSkippedMessageOnce has its two messages on either side of the end of a page.
+func TestLargeSelectionCountsEachSkippedMessageOnce(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	stored := f.MustInsert(t, f.personal("first"), f.personal("second"))
+	f.deliverAll(t)
+
+	set := counted.Set{Action: counted.Erase}
+	for i := range int64(19_999) {
+		set.Items = append(set.Items, counted.Item{ID: -1 - i})
+	}
+	for _, m := range stored {
+		set.Items = append(set.Items, counted.Item{ID: m.ID}, counted.Item{ID: m.ID, Handler: 1})
+	}
+
+	if e := f.confirm(t, inbox.ErasureFilter{Text: "in no message"}, false, set.String()); e.Skipped != 2 {
+		t.Errorf("the erasure has skipped %d messages, want 2", e.Skipped)
+	}
+}
+
 func TestBoundErasureAfterAtLeast(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
