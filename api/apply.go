@@ -212,7 +212,7 @@ func newApplier(c Config, store ApplyStore, in *ApplyRequest, probes *brokerProb
 	return a
 }
 
-// run continues after an entry is refused, so that the error lists every mistake.
+// run continues after an entry is refused, so that the error lists every mistake, up to maxRefusals.
 func (a *applier) run(ctx context.Context) error {
 	owners, err := a.store.Owners(ctx)
 	if err != nil {
@@ -274,9 +274,15 @@ func applyEach[T any](
 		if err := a.refuse(path, err); err != nil {
 			return err
 		}
+		if len(a.refusals) >= maxRefusals {
+			return a.refusal()
+		}
 	}
 	return nil
 }
+
+// maxRefusals is the number of refused entries at which an apply stops. A response has no room for more.
+const maxRefusals = maxFieldErrors
 
 // declare records the name of an entry, even if other fields are wrong.
 func (a *applier) declare(kind, path string, text json.RawMessage) error {
@@ -334,6 +340,10 @@ func (a *applier) refusal() error {
 		return nil
 	}
 	all := &apiError{kind: ProblemInvalid, detail: "Nothing was changed."}
+	if len(a.refusals) >= maxRefusals {
+		all.detail += fmt.Sprintf(" An apply checks no further entries after it has refused %d.", maxRefusals)
+	}
+
 	var forbidden, undeletable int
 	for _, e := range a.refusals {
 		all.fields = append(all.fields, e.fields...)

@@ -7,7 +7,35 @@ import (
 	"testing"
 
 	"github.com/inboxd/inboxd/api"
+	"github.com/inboxd/inboxd/internal/core/counted"
 )
+
+func TestOversizedInputNamesItsLimit(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	list := func(item string, n int) string { return "[" + strings.Repeat(item+",", n-1) + item + "]" }
+	selection := (&counted.Set{Action: "discard", Items: make([]counted.Item, 200_001)}).String()
+	for name, test := range map[string]struct {
+		path, body string
+		status     int
+		want       string
+	}{
+		"too many values":  {"apply", `{"owner":"a","sources":` + list("{}", 199_998) + "}", 413, "200000 JSON values"},
+		"many bad entries": {"apply", `{"owner":"a","sources":` + list("{}", 199_997) + "}", 422, "has refused 1000"},
+		"a job's selection": {
+			"jobs", `{"action":"discard","filter":{"all":true},"selection":"` + selection + `"}`, 422, "200000 items",
+		},
+		"settings": {
+			"sources", `{"name":"x","provider":"none","settings":{"message_id":` + list("1", 50_000) + "}}", 422,
+			"50000 values",
+		},
+	} {
+		text, _ := json.Marshal(into[api.Problem](t, g.must(t, test.status, "POST", "/api/v1/"+test.path, test.body)))
+		if !strings.Contains(string(text), test.want) {
+			t.Errorf("%s: the error is %.300s, want it to have %q", name, text, test.want)
+		}
+	}
+}
 
 func TestAnErrorStaysSmall(t *testing.T) {
 	t.Parallel()

@@ -46,6 +46,9 @@ func (s *server) readBody(next http.Handler) http.Handler {
 				err = &apiError{kind: ProblemBadRequest, detail: "The body isn't UTF-8."}
 			}
 		}
+		if err == nil {
+			err = checkValueCount(body)
+		}
 		if err != nil {
 			s.fail(w, r, err)
 			return
