@@ -152,6 +152,11 @@ func rejectionDetail(err error) string {
 // reject quarantines and answers a request that failed verification. The answer reveals at most the general reason,
 // never the expected value.
 func (s *Server) reject(w http.ResponseWriter, r *http.Request, in *ingress, request *providers.Request, err error) {
+	if errors.Is(err, providers.ErrBusy) {
+		s.fail(w, r, in, "intake_full", err)
+		return
+	}
+
 	name := in.source.Name
 	reason := rejectionReason(err)
 	s.quarantineRequest(r, in, request, string(reason))
@@ -237,7 +242,8 @@ func (s *Server) rejected(w http.ResponseWriter, r *http.Request, in *ingress, r
 
 		hasToken := r.Method == http.MethodPost && matchesAny(in.access.tokens, chi.URLParam(r, "token"))
 		kind := tally.KindOf(reason, hasToken || in.resembles(r))
-		if kind == tally.Unstored && errors.Is(err, errNoRoomForLarge) {
+		mayBeForged := errors.Is(err, errNoRoomForLarge) || errors.Is(err, providers.ErrBusy)
+		if kind == tally.Unstored && mayBeForged {
 			kind = tally.Unproven
 		}
 		s.cfg.Tally.Add(tally.Key{SourceID: in.source.ID, Kind: kind}, event)

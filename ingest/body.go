@@ -77,7 +77,7 @@ func (s *Server) readRest(w http.ResponseWriter, from io.Reader, size int64, bod
 				err = noRoomFor(newCap)
 				break
 			}
-			body = append(s.intake.allocate(newCap), body...)
+			body = append(make([]byte, 0, newCap), body...)
 		}
 
 		had := len(body)

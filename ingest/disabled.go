@@ -38,9 +38,9 @@ func (s *Server) keepForDisabled(w http.ResponseWriter, r *http.Request, in *ing
 	if err != nil {
 		return
 	}
-	request := newRequest(r, in, s.cfg.PublicURL, body, arrivedAt)
-	a := arrival{in: in, request: request, reserved: int64(cap(body))}
-	defer func() { s.intake.release(a.reserved) }()
+	a := s.newArrival(r, in, body, arrivedAt)
+	defer s.release(&a)
+	request := a.request
 
 	position, authentic := s.identify(&a)
 	if !authentic {

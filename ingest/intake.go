@@ -2,7 +2,7 @@ package ingest
 
 import (
 	"container/list"
-	"runtime"
+	"context"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -39,14 +39,16 @@ type intake struct {
 	used  atomic.Int64
 	gauge prometheus.Gauge
 
-	queued    atomic.Int64 // length of waiting, readable without the lock
-	allocated atomic.Int64 // bytes of large buffers since allocate last collected the garbage
+	queued atomic.Int64 // length of waiting, readable without the lock
 
 	mu       sync.Mutex // guards the fields below
 	waiting  list.List  // of *waiter: by size, and the small ones in order of arrival
 	wanted   int64      // total bytes that the waiters need
 	uploads  list.List  // of *upload; the one with the longest time since progress is first
 	aborting int64      // bytes that aborted uploads are about to release
+
+	roomy    context.Context // see untilFull; nil until it is asked for
+	endRoomy context.CancelFunc
 }
 
 // waiter is a request that waits for memory.
@@ -66,16 +68,6 @@ type upload struct {
 	progressAt time.Time     // when it last completed minUploadBytes
 	aborted    error         // why; nil if it wasn't
 	received   int64         // bytes since progressAt; only the reading goroutine accesses it
-}
-
-// allocate returns an empty buffer for reserved bytes. With inboxd's setting, Go collects garbage only at five times
-// the memory in use. So the discarded buffers of large uploads would take several times the intake.
-func (i *intake) allocate(size int64) []byte {
-	if size > smallBody && i.allocated.Add(size) > i.limit {
-		i.allocated.Store(0)
-		runtime.GC()
-	}
-	return make([]byte, 0, size)
 }
 
 // tryReserve reserves n bytes if they are available. It never blocks.
@@ -117,6 +109,19 @@ func (i *intake) reserveMore(n, size int64) bool {
 	return i.wait(n, size)
 }
 
+// untilFull returns a context that ends when a request has to wait for memory.
+func (i *intake) untilFull() context.Context {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if i.roomy == nil || i.roomy.Err() != nil {
+		i.roomy, i.endRoomy = context.WithCancel(context.Background())
+	}
+	if i.waiting.Len() > 0 {
+		i.endRoomy()
+	}
+	return i.roomy
+}
+
 // wait waits until n bytes are reserved or reserveTimeout has passed. The caller must lock i.mu. wait unlocks it while
 // it blocks.
 func (i *intake) wait(n, size int64) bool {
@@ -124,6 +129,9 @@ func (i *intake) wait(n, size int64) bool {
 	began := time.Now()
 	element := i.addWaiter(w)
 	i.grantWaiters() // memory may have been released before this waiter was visible in queued
+	if i.roomy != nil {
+		i.endRoomy()
+	}
 
 	giveUp := time.NewTimer(reserveTimeout)
 	defer giveUp.Stop()

@@ -71,7 +71,8 @@ type sampleKey struct {
 
 func (q *quarantine) isOff() bool { return q.store == nil || q.limits.Count == 0 }
 
-// add buffers a refused request unless a limit is exceeded, and reports whether it did. It never blocks.
+// add buffers a refused request unless a limit is exceeded, and reports whether it did. It blocks only at the
+// request's gate.
 func (q *quarantine) add(in *ingress, request *providers.Request, client netip.Addr, reason string) bool {
 	if !q.reserve(in, reason, int64(len(request.Body)), request.Header) {
 		return false
@@ -153,7 +154,7 @@ func describe(in *ingress, request *providers.Request, client netip.Addr, reason
 	shown := allHeaders(withoutQueryCredentials(request, in.source.Secrets)).Masked(in.signature).MaskedFor(in.source)
 	kept.Headers = append(inbox.NewHeaders(inbox.Notes{Path: request.KeptPath}, nil, nil), shown...)
 	if in.verifier != nil { // a spooled request may outlast its sheet
-		kept.Items = in.verifier.Count(request.Body)
+		kept.Items = in.verifier.Count(*request)
 	}
 
 	switch providers.Reason(reason) {
@@ -302,8 +303,7 @@ func (q *quarantine) trim(ctx context.Context, touched map[int64]bool) {
 }
 
 // formatHead serializes a request's path and query as one line, followed by its headers. The kept path follows the
-// path after a space: the source may have other settings when the head is read. Earlier releases take both for the
-// path, and so keep both when they move a request from the spool to the quarantine.
+// path after a space: the source may have other settings when the head is read.
 func formatHead(r *providers.Request) []byte {
 	paths := strings.TrimSuffix(r.Path+" "+r.KeptPath, " ")
 	return slices.Concat([]byte(paths+"?"+r.RawQuery+"\r\n"), allHeaders(r.Header))

@@ -83,6 +83,7 @@ type Server struct {
 	metrics     *metrics
 	log         zerolog.Logger
 	intake      intake
+	bodies      bodyLimits
 	followed    sync.WaitGroup // commits that continue after their request was answered with 503
 
 	differentWriter *differentWriter
@@ -105,6 +106,7 @@ func New(cfg Config) *Server {
 		// Metrics count every refusal, but the log is sampled. Otherwise an outage would log thousands of lines a second.
 		log:    cfg.Logger.Sample(&zerolog.BurstSampler{Burst: 20, Period: time.Second}),
 		intake: intake{limit: cfg.IntakeBytes, gauge: m.intake},
+		bodies: newBodyLimits(cfg.IntakeBytes),
 
 		differentWriter: &differentWriter{cfg: &cfg, turn: make(chan struct{}, 1)},
 	}
@@ -184,7 +186,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	defer func() { s.intake.release(a.reserved) }()
+	defer s.release(&a)
 
 	if a.items, ok = s.authenticate(w, r, &a); !ok {
 		return
@@ -247,6 +249,7 @@ type arrival struct {
 	items    []providers.Item // nil until it is verified
 	complete time.Time        // when the last byte arrived; latency and deadlines are measured from here
 	reserved int64            // bytes reserved in the intake, released after the answer
+	gate     *bodyGate
 
 	trace *requestTrace // nil if tracing is off
 }
@@ -266,9 +269,22 @@ func (s *Server) receive(
 		return arrival{}, false
 	}
 
-	a = arrival{in: in, reserved: int64(cap(body)), complete: time.Now(), trace: traceOf(w)}
-	a.request = newRequest(r, in, s.cfg.PublicURL, body, arrivedAt)
+	a = s.newArrival(r, in, body, arrivedAt)
+	a.trace = traceOf(w)
 	return a, true
+}
+
+// newArrival takes over a body from readBody. The caller must release the arrival.
+func (s *Server) newArrival(r *http.Request, in *ingress, body []byte, arrivedAt time.Time) arrival {
+	gate := &bodyGate{server: s, in: in, request: r, size: cap(body)}
+	request := newRequest(r, in, s.cfg.PublicURL, body, arrivedAt)
+	request.Gate = gate
+	return arrival{in: in, request: request, complete: time.Now(), reserved: int64(cap(body)), gate: gate}
+}
+
+func (s *Server) release(a *arrival) {
+	a.gate.close()
+	s.intake.release(a.reserved)
 }
 
 // authenticate verifies the request and returns its items. For a handshake or a refused request, it writes the answer
@@ -356,6 +372,8 @@ func (s *Server) quarantineUnread(
 		s.quarantine.unreserve(size, r.Header)
 		return
 	}
-	defer s.intake.release(int64(cap(body)))
-	s.quarantine.put(in, newRequest(r, in, s.cfg.PublicURL, body, s.cfg.Clock()), client, reason)
+
+	a := s.newArrival(r, in, body, s.cfg.Clock())
+	defer s.release(&a)
+	s.quarantine.put(in, a.request, client, reason)
 }

@@ -33,6 +33,7 @@ type ingress struct {
 	limiter   *rate.Limiter // limits verified requests; nil means no limit
 	access    access
 	routing   *atomic.Int64 // bytes of the intake that its requests hold while they are routed
+	turn      chan struct{} // a semaphore of the size 1; see unverifiedTurns
 }
 
 // name returns the source's name, or "" for an unknown source. Arbitrary names must not become metric labels.
@@ -77,7 +78,7 @@ func (s *Server) ingresses(snapshot *inbox.Snapshot) map[string]*ingress {
 		in := &ingress{
 			source: source, signature: s.cfg.SignatureHeader(source), traffic: s.traffic.of(source.ID),
 			bodyLimit: source.BodyLimit, deadline: source.AnswerDeadline, limiter: newLimiter(source),
-			routing: new(atomic.Int64),
+			routing: new(atomic.Int64), turn: make(chan struct{}, 1),
 		}
 		verifier, err := configureSafely(s.cfg.Configure, source)
 		if err == nil {

@@ -13,6 +13,7 @@ func (s *spec) compileAuthentic(b *compiler, scheme scheme, ring *keyring) func(
 		scheme = anyOrderScheme{scheme}
 	}
 	inToken := s.timestamp.in != nil && s.timestamp.in.kind == inOpened
+	isInBody := s.timestamp.in != nil && s.timestamp.in.isOfBody()
 	keyID := func(*requestState) (string, bool) { return "", true }
 	if s.signature.keyID != nil {
 		keyID = s.signature.keyID.compile(b)
@@ -28,8 +29,10 @@ func (s *spec) compileAuthentic(b *compiler, scheme scheme, ring *keyring) func(
 				return UnknownKey
 			}
 		}
+		// A token must be opened first. A costly body is verified first, so that an authentic one needs no turn.
+		readsTimeLast := inToken || (isInBody && c.isCostly())
 		var age Reason
-		if !inToken {
+		if !readsTimeLast {
 			age = fresh(c)
 		}
 		if age == TimestampMissing || age == TimestampMalformed {
@@ -39,7 +42,9 @@ func (s *spec) compileAuthentic(b *compiler, scheme scheme, ring *keyring) func(
 		if reason := scheme.matches(c); reason != "" {
 			return reason
 		}
-		if inToken { // the token has been verified and opened by now
+		c.gating.trusted = true
+
+		if readsTimeLast {
 			age = fresh(c)
 		}
 		return age

@@ -15,27 +15,41 @@ import (
 // and keys are read from the decoded body. The body is decoded after the signature is verified, unless the signature
 // or a signed field is inside the body.
 
-// decodeSlots limits the number of decoded bodies in memory: a kilobyte of gzip can expand to a megabyte.
+// decodeSlots limits the number of decoded bodies in memory that have no Gate, such as stored messages and those of
+// queues. A kilobyte of gzip can expand to a megabyte.
 var decodeSlots = make(chan struct{}, 2*runtime.GOMAXPROCS(0))
 
 // decoding is the state of a request whose body may be encoded.
 type decoding struct {
 	allowed bool   // the body looks encoded, and is decoded when it is first read
-	done    bool   // the request occupies one of decodeSlots until reset
+	done    bool   // the body has been decoded
+	hasSlot bool   // the request occupies one of decodeSlots until reset
 	text    []byte // set when done; the raw body after an error
 	err     error
 }
 
-// decodedBody returns the request's body, decoded.
+// decodedBody returns the request's body, decoded. It returns nil if the request's Gate has refused it.
 func (c *requestState) decodedBody() []byte {
+	if !c.mayReadBody() {
+		return nil
+	}
+
 	d := &c.decoding
 	if !d.allowed {
 		return c.req.Body
 	}
-	if !d.done {
+	if d.done {
+		return d.text
+	}
+
+	if c.req.Gate == nil {
 		decodeSlots <- struct{}{}
-		d.done = true
-		d.text, d.err = inbox.DecodeBody(c.req.Body, c.req.unpackLimit())
+		d.hasSlot = true
+	}
+	d.done = true
+	d.text, d.err = inbox.DecodeReserved(c.req.Body, c.req.unpackLimit(), c.mayUnpack)
+	if c.gating.refused {
+		return nil
 	}
 	return d.text
 }

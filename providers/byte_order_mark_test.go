@@ -41,7 +41,7 @@ func TestByteOrderMark(t *testing.T) {
 		if len(items) == 1 && bytes.Equal(plain[0].Body, want.Body) && !bytes.Equal(items[0].Body, marked.Body) {
 			t.Errorf("%s: the message's body is %.20q, want the mark, too", mk, items[0].Body)
 		}
-		if got, want := mk.v.Count(marked.Body), mk.v.Count(want.Body); got != want {
+		if got, want := mk.v.Count(*marked), mk.v.Count(*want); got != want {
 			t.Errorf("%s: Count = %d, want %d", mk, got, want)
 		}
 	}

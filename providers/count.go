@@ -1,7 +1,5 @@
 package providers
 
-import "github.com/inboxd/inboxd/internal/inbox"
-
 // countedBytes limits how much of a body Count decompresses, because the body is not verified.
 const countedBytes = 4 << 20
 
@@ -22,16 +20,18 @@ func (v *Verifier) verifyUnreserved(r Request) ([]Item, error) {
 	return items, err
 }
 
-// Count returns the number of messages in a request body, at least 1. It verifies nothing.
-func (v *Verifier) Count(body []byte) int {
+// Count returns the number of messages in a request, at least 1. It verifies nothing. A request that its Gate refuses
+// counts as 1.
+func (v *Verifier) Count(r Request) int {
 	if v.array == nil {
 		return 1
 	}
-	if inbox.IsEncoded(body) {
-		decodeSlots <- struct{}{}
-		defer func() { <-decodeSlots }()
-		body, _ = inbox.DecodeBody(body, countedBytes) // after an error the body isn't JSON and counts as 1
-	}
+
+	r.BodyLimit = countedBytes
+	c := v.beginRequest(&r)
+	defer v.release(c)
+	body := c.decodedBody() // after an error the body isn't JSON and counts as 1
+
 	found := make([]value, v.array.slots())
 	if !v.array.scan(body, found) || found[v.arrayAt].kind != valueArray {
 		return 1

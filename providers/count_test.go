@@ -26,7 +26,7 @@ func TestCount(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := verifier.Count([]byte(test.body)); got != test.want {
+		if got := verifier.Count(Request{Body: []byte(test.body)}); got != test.want {
 			t.Errorf("with %s Count(%s) = %d, want %d", test.settings, test.body, got, test.want)
 		}
 	}

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"net/http"
-
-	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // handshakeSpec describes a request with which the provider checks that a URL belongs to its customer.
@@ -161,13 +159,16 @@ func (h *handshakeSpec) compile(b *compiler) handshake {
 	}
 }
 
-// isAuthentic reports whether the request has a valid signature.
-func (v *Verifier) isAuthentic(r *Request) bool {
-	c := v.calls.Get().(*requestState)
+// isAuthentic reports whether the request has a valid signature. The error is ErrBusy.
+func (v *Verifier) isAuthentic(r *Request) (bool, error) {
+	c := v.beginRequest(r)
 	defer v.release(c)
-	c.begin(r)
-	c.decoding.allowed = true
-	return v.authentic == nil || v.authentic(c) == ""
+
+	authentic := v.authentic == nil || v.authentic(c) == ""
+	if c.gating.refused {
+		return false, ErrBusy
+	}
+	return authentic, nil
 }
 
 // Greeting is a handshake's answer.
@@ -179,18 +180,35 @@ type Greeting struct {
 }
 
 // Handshake answers a request with which the provider checks a URL, such as a challenge to echo. A handshake contains
-// no message. If the request is not a handshake, the Greeting is nil and the caller must call Verify. Every refusal is
-// a *RejectError.
+// no message. If the request is not a handshake, the Greeting is nil and the caller must call Verify. The error is a
+// *RejectError or ErrBusy.
 func (v *Verifier) Handshake(r *Request) (*Greeting, error) {
 	if len(v.handshakes) == 0 {
 		return nil, nil
 	}
-	c := v.calls.Get().(*requestState)
+	c := v.beginRequest(r)
 	defer v.release(c)
-	// Handshakes are matched before the signature is checked, and an unverified body must not be decompressed.
-	decode := inbox.IsEncoded(r.Body) && v.isAuthentic(r)
-	c.begin(r)
-	c.decoding.allowed = decode
+
+	// Handshakes are matched before the signature is checked. But a forged body must not be decompressed, and an
+	// authentic one must not wait for a turn.
+	if c.isCostly() {
+		authentic, err := v.isAuthentic(r)
+		if err != nil {
+			return nil, err
+		}
+		c.decoding.allowed = c.decoding.allowed && authentic
+		c.gating.trusted = c.gating.trusted || authentic
+	}
+
+	greeting, err := v.greet(c)
+	if c.gating.refused {
+		return nil, ErrBusy
+	}
+	return greeting, err
+}
+
+// greet answers the first handshake that matches the request.
+func (v *Verifier) greet(c *requestState) (*Greeting, error) {
 	for _, h := range v.handshakes {
 		if !all(h.when, c) {
 			continue
@@ -216,7 +234,7 @@ func (v *Verifier) Handshake(r *Request) (*Greeting, error) {
 		}
 		greeting := &Greeting{Answer: answer}
 		if h.confirm {
-			item, reason := v.item(c, v.whole, r.Body)
+			item, reason := v.item(c, v.whole, c.req.Body)
 			if reason != "" {
 				return nil, &RejectError{Reason: reason}
 			}

@@ -231,7 +231,7 @@ func checkAllocations(t *testing.T, v *providers.Verifier, name string, r *provi
 		_, _ = v.Handshake(r)
 		items, err := v.Verify(r)
 		if err != nil {
-			v.Count(r.Body) // for the quarantine
+			v.Count(*r) // for the quarantine
 		} else if items[0].Compared != nil {
 			items[0].Compared(items[0].Body) // for a duplicate
 		}
@@ -242,4 +242,36 @@ func checkAllocations(t *testing.T, v *providers.Verifier, name string, r *provi
 		t.Errorf("%s: %d bytes with %d reserved items allocate %d bytes, want at most %d times the body: %d",
 			name, size, reserved, got, multiple, want)
 	}
+}
+
+// TestForgedBodiesAreReadOnlyInATurn gives every sheet costly bodies while there are no turns. Parsing any of them
+// allocates many times its size, and hashing it at most a few copies.
+func TestForgedBodiesAreReadOnlyInATurn(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // reading the statistics stops all other threads
+	const size = 128 << 10
+	bodies := map[string]string{
+		"JSON":   "{" + repeated(`"\n#":0,`, size) + `"":0}`,
+		"XML":    "<a>" + repeated(`<a#/>`, size) + "</a>",
+		"a form": repeated(`#=&`, size),
+		"gzip":   gzipText(strings.Repeat(" ", 4<<20)),
+	}
+	eachSheet(t, func(sheet string, v *providers.Verifier, r *providers.Request) {
+		for name, body := range bodies {
+			r.Body = []byte(body)
+			r.Gate = &countingGate{}
+
+			var err error
+			got := allocatedBy(func() {
+				if err = receive(v, r); err != nil {
+					v.Count(*r)
+				}
+			})
+			reason := reasonOf(err)
+			isTrusted := err == nil || reason == providers.MalformedBody || reason == providers.NoMessageID ||
+				reason == providers.RequirementFailed || r.Gate.(*countingGate).size > 0
+			if want := 6 * size; got > want && !isTrusted {
+				t.Errorf("%s: %s allocates %d bytes without a turn, want at most %d", sheet, name, got, want)
+			}
+		}
+	})
 }

@@ -90,6 +90,9 @@ func (n *node) add(name string, value node) error {
 // maxSettingsDepth is deeper than any key of a sheet.
 const maxSettingsDepth = 16
 
+// maxSettingsValues limits the memory of a source's settings, in which a value can have two bytes and needs hundreds.
+const maxSettingsValues = 50_000
+
 // parseJSON reads a source's settings. Empty input means no settings.
 func parseJSON(text []byte) (node, error) {
 	if len(bytes.TrimSpace(text)) == 0 {
@@ -97,7 +100,7 @@ func parseJSON(text []byte) (node, error) {
 	}
 	dec := json.NewDecoder(bytes.NewReader(text))
 	dec.UseNumber()
-	n, err := fromJSON(dec, node{}, maxSettingsDepth)
+	n, err := fromJSON(dec, node{}, maxSettingsDepth, new(maxSettingsValues))
 	if err != nil {
 		return node{}, err
 	}
@@ -107,11 +110,16 @@ func parseJSON(text []byte) (node, error) {
 	return n, nil
 }
 
-// fromJSON fills n with the next value.
-func fromJSON(dec *json.Decoder, n node, depth int) (node, error) {
+// fromJSON fills n with the next value. room is the number of values that may still be read.
+func fromJSON(dec *json.Decoder, n node, depth int, room *int) (node, error) {
 	if depth == 0 {
 		return node{}, n.errorf("is nested too deeply")
 	}
+	if *room == 0 {
+		return node{}, n.errorf("exceeds the limit of %d values in the settings", maxSettingsValues)
+	}
+	*room--
+
 	token, err := dec.Token()
 	if err != nil {
 		return node{}, n.errorf("is not JSON: %w", err)
@@ -142,7 +150,7 @@ func fromJSON(dec *json.Decoder, n node, depth int) (node, error) {
 				name = key.(string)
 				value.path = n.child(name)
 			}
-			if value, err = fromJSON(dec, value, depth-1); err != nil {
+			if value, err = fromJSON(dec, value, depth-1, room); err != nil {
 				return node{}, err
 			}
 			if n.kind == kindList {

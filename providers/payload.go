@@ -50,6 +50,7 @@ func (s *payloadSpec) compile(b *compiler, path []step) textReader {
 		*p = payload{read: true, values: p.values}
 		c.unusableRaw = nil
 		text, ok := b.readPayload(c)
+		ok = ok && (s.in.kind != inBody || c.mayReadBody()) // other places in the body have asked already
 		var err error
 		p.broken = c.unusableRaw
 		if ok {

@@ -229,6 +229,8 @@ func (s *weChatPayScheme) matches(c *requestState) Reason {
 	if reason := s.keyScheme.matches(c); reason != "" || len(s.keys) == 0 {
 		return reason
 	}
+	c.gating.trusted = true
+
 	nonce, _ := s.nonce(c)
 	associated, _ := s.associated(c)
 	sealed, _ := s.sealed(c)

@@ -39,6 +39,7 @@ type requestState struct {
 	asReceived bool // body is the raw request body; json places read its decoded form
 	isBatch    bool // body is one of several items
 	decoding   decoding
+	gating     gating
 	event      eventState // whether the body is a CloudEvent
 
 	remarks []string // about the message that is being read
@@ -85,9 +86,7 @@ func (c *requestState) begin(r *Request) {
 
 // reset drops all references to the request.
 func (c *requestState) reset() {
-	if c.decoding.done {
-		<-decodeSlots
-	}
+	c.leaveGate()
 	clear(c.pairs)
 	clear(c.values)
 	clear(c.payload.values)

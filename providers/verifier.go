@@ -34,6 +34,8 @@ type Request struct {
 	// times its length in memory. copied is the number of bytes that the items copy from a decoded body. If Reserve
 	// returns false, Verify refuses the request as TooLarge. It must not block. If it is nil, a batch has no limit.
 	Reserve func(items, copied int) bool
+	// Gate limits the work on the body. It may be nil if the caller reads only a few requests at a time.
+	Gate Gate
 }
 
 // Item is one message of a request.
@@ -169,13 +171,15 @@ type Verifier struct {
 	keepsScan bool // see keptScan
 }
 
-// Verify returns the messages of a genuine request, one or more. Every refusal is a *RejectError.
+// Verify returns the messages of a genuine request, one or more. The error is a *RejectError or ErrBusy.
 func (v *Verifier) Verify(r *Request) ([]Item, error) {
-	c := v.calls.Get().(*requestState)
+	c := v.beginRequest(r)
 	defer v.release(c)
-	c.begin(r)
-	c.decoding.allowed = inbox.IsEncoded(r.Body)
+
 	items, reason := v.verify(c)
+	if c.gating.refused {
+		return nil, ErrBusy
+	}
 	if reason != "" {
 		return nil, &RejectError{Reason: reason, Detail: c.detail}
 	}

@@ -34,10 +34,16 @@ func IsEncoded(body []byte) bool {
 // DecodeBody decompresses a gzip or zlib body to at most limit bytes, and converts UTF-16 JSON to UTF-8. Any other
 // body is returned unchanged. On error, it returns the original body along with the error.
 func DecodeBody(body []byte, limit int64) ([]byte, error) {
+	return DecodeReserved(body, limit, func(int) bool { return true })
+}
+
+// DecodeReserved is like DecodeBody, but calls reserve with the size of a large decompressed body before it allocates
+// that. If reserve returns false, the error is ErrUnpackedTooLarge.
+func DecodeReserved(body []byte, limit int64, reserve func(size int) bool) ([]byte, error) {
 	if !document.IsCompressed(body) {
 		return fromUTF16(body), nil
 	}
-	unpacked, err := unpack(body, limit)
+	unpacked, err := unpack(body, limit, reserve)
 	switch {
 	case err == nil:
 		return fromUTF16(unpacked), nil
@@ -49,21 +55,44 @@ func DecodeBody(body []byte, limit int64) ([]byte, error) {
 	return body, nil // not zlib after all: plain text can also start with "x^"
 }
 
-func unpack(body []byte, limit int64) (_ []byte, err error) {
-	var from io.Reader
-	if document.IsGzip(body) {
-		from, err = gzip.NewReader(bytes.NewReader(body))
-	} else {
-		from, err = zlib.NewReader(bytes.NewReader(body))
-	}
+// smallUnpacked is the size up to which a body is decompressed in one pass. A larger one is measured first, so that it
+// takes no more memory than its size, and none if it exceeds the limit.
+const smallUnpacked = 256 << 10
+
+func unpack(body []byte, limit int64, reserve func(size int) bool) ([]byte, error) {
+	from, err := decompressor(body)
 	if err != nil {
 		return nil, err
 	}
-	unpacked, err := io.ReadAll(io.LimitReader(from, limit+1))
-	if int64(len(unpacked)) > limit {
+
+	limited := io.LimitReader(from, limit+1)
+	start, err := io.ReadAll(io.LimitReader(limited, smallUnpacked+1))
+	var rest int64
+	if err == nil && len(start) > smallUnpacked {
+		rest, err = io.Copy(io.Discard, limited)
+	}
+
+	size := int64(len(start)) + rest
+	switch {
+	case size > limit:
+		return nil, ErrUnpackedTooLarge
+	case err != nil || rest == 0:
+		return start, err
+	case !reserve(int(size)):
 		return nil, ErrUnpackedTooLarge
 	}
+
+	from, _ = decompressor(body) // it has succeeded before
+	unpacked := make([]byte, size)
+	_, err = io.ReadFull(from, unpacked)
 	return unpacked, err
+}
+
+func decompressor(body []byte) (io.Reader, error) {
+	if document.IsGzip(body) {
+		return gzip.NewReader(bytes.NewReader(body))
+	}
+	return zlib.NewReader(bytes.NewReader(body))
 }
 
 // fromUTF16 converts a UTF-16 JSON object or array to UTF-8 without a byte order mark. It returns any other body
@@ -122,4 +151,16 @@ func (m *Message) DecodedBody() ([]byte, error) {
 		return m.Body, ErrUnpackedTooLarge
 	}
 	return DecodeBody(m.Body, MaxUnpacked)
+}
+
+// DecodedSize returns about how many bytes DecodedBody produces for an encoded body, without keeping them in memory.
+// It decompresses the body, because gzip's own field for the size covers only the last member.
+func (m *Message) DecodedSize() int {
+	from, err := decompressor(m.Body)
+	if err != nil { // it may be UTF-16
+		return len(m.Body)
+	}
+
+	size, _ := io.CopyN(io.Discard, from, MaxUnpacked) // a damaged body is decoded up to the damage
+	return int(size)
 }
