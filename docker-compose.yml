@@ -37,6 +37,7 @@ services:
     depends_on:
       postgres:
         condition: service_healthy
+        required: false # while PostgreSQL can't start, a new inboxd must still start and spool
     environment:
       # A password with characters that a URL gives a meaning to has to be written with % here.
       # The first start makes the key that seals secrets, unless you set INBOXD_SECRET_KEYS. Keep a copy of it, apart

@@ -132,7 +132,7 @@ func TestRevertOfAFile(t *testing.T) {
 		"Write when_parked: skip, pass_rejected: true, pass_after: 5s")
 }
 
-func TestResetByAnEarlierReleaseIsReported(t *testing.T) {
+func TestChosenSettingsAreNoOldDefaults(t *testing.T) {
 	t.Parallel()
 	g := newGateway(t)
 	const old = `SELECT concat_ws(' ', (SELECT name FROM source WHERE NOT safe_defaults AND name <> 'inboxd'),
@@ -143,10 +143,5 @@ func TestResetByAnEarlierReleaseIsReported(t *testing.T) {
 	}
 	file("", "")
 	file(`, "tenant_key": ""`, `, "keep_answers": false`)
-	g.execute(t, `SELECT set_config('inboxd.applying', 'on', true); UPDATE handler SET concurrency = 3`)
 	g.wantStored(t, old, "")
-
-	g.execute(t, `SELECT set_config('inboxd.applying', 'on', true);
-		UPDATE source SET variant = 'objects' WHERE name = 'pay'; UPDATE handler SET ordering = 'none'`)
-	g.wantStored(t, old, "pay books")
 }

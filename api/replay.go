@@ -154,8 +154,8 @@ func failedHandlers(deliveries []inbox.DeliveryState) (names []string) {
 	return slices.Compact(names)
 }
 
-// failedAsRetry turns a replay of failed or parked deliveries into a retry job, which the leader of an earlier release
-// can run too. It returns other jobs unchanged.
+// failedAsRetry turns a replay of failed or parked deliveries into a retry job, because those deliveries still
+// exist. It returns other jobs unchanged.
 func failedAsRetry(in NewJob) (NewJob, error) {
 	f := &in.Filter
 	status := inbox.Status(or(f.Status, ""))

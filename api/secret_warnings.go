@@ -36,8 +36,7 @@ func (s *server) showSourceSecrets(source *inbox.Source) []Secret {
 type strictKey struct{}
 
 // readPreference is middleware that records whether the request has Prefer: handling=strict (RFC 7240, section 4.4). A
-// client sends it if it can ask the user to confirm. It is a header because earlier releases ignore unknown headers
-// but refuse unknown fields.
+// client sends it if it can ask the user to confirm.
 func readPreference(next StrictHandlerFunc, _ string) StrictHandlerFunc {
 	return func(ctx context.Context, w http.ResponseWriter, r *http.Request, request any) (any, error) {
 		if prefersHandling(r, "strict") {

@@ -20,6 +20,7 @@ type batch struct {
 	now         time.Time               // the database's time of the claim
 	late        map[inbox.DeliveryID]inbox.Overtaken
 	generations map[int64]int // each handler's breaker generation at the claim; nil if no handler has a breaker
+	footprints  []footprint   // one for each claim; nil without Config.Sizes
 	refresh     sync.Once     // see handlerChanged
 }
 
@@ -40,7 +41,7 @@ func (p *Processor) read(workCtx context.Context, b *batch) {
 	var messages map[int64]*inbox.Message
 	err := p.releaseSurplus(ctx, b)
 	if err == nil {
-		messages, err = p.cfg.Store.Messages(ctx, b.claims)
+		messages, err = p.prefetch(ctx, b)
 	}
 	slow := errors.Is(ctx.Err(), context.DeadlineExceeded)
 	cancel()
@@ -70,6 +71,9 @@ func (p *Processor) release(b *batch, err error) {
 	for handler := range b.states {
 		p.polls.answer(handler, nil) // returns what was reserved for polls
 	}
+	for _, f := range b.footprints {
+		f.share.Close()
+	}
 
 	p.cfg.Logger.Warn().Err(err).Int("claims", len(b.claims)).
 		Msg("can't load claimed messages; releasing the claims")
@@ -88,8 +92,8 @@ func (p *Processor) dispatch(workCtx context.Context, b *batch, messages map[int
 		return
 	}
 
-	for _, c := range b.claims {
-		p.mode(b.snapshot.Handler(c.Handler)).enqueue(queuedDelivery{b, c, messages[c.Message]})
+	for i, c := range b.claims {
+		p.mode(b.snapshot.Handler(c.Handler)).enqueue(b.queued(i, messages))
 	}
 
 	for id := range b.states {
@@ -102,9 +106,9 @@ func (p *Processor) dispatch(workCtx context.Context, b *batch, messages map[int
 func (p *Processor) serve(workCtx context.Context, state *handlerState, t queuedDelivery) {
 	growStack()
 	for ok := true; ok; {
-		result := p.attempt(workCtx, t.batch, t.claim, t.message)
+		result := p.attemptInMemory(workCtx, t)
 		p.finish(t.batch, result)
-		if isFailure(&result) && !result.Repair {
+		if isFailure(&result) {
 			p.pauseSlot(state, &result)
 		}
 
@@ -183,12 +187,10 @@ func (p *Processor) forward(
 }
 
 // admit reports whether a claimed delivery may go to its handler now, and marks the claim if it is late. Otherwise it
-// returns the result that releases, parks or withdraws the delivery.
+// returns the result that releases or parks the delivery.
 func (p *Processor) admit(workCtx context.Context, b *batch, c *inbox.Claim, m *inbox.Message) (inbox.Result, bool) {
 	if c.Repair {
-		if result, ok := p.admitRepair(workCtx, *c, m); !ok {
-			return result, false
-		}
+		return inbox.Result{Claim: *c, Verdict: inbox.VerdictRelease}, false
 	}
 
 	handler := b.snapshot.Handler(c.Handler)
@@ -239,10 +241,6 @@ func (b *batch) sourceName(c inbox.Claim) string {
 
 // countAttempt adds a finished attempt to the metrics.
 func (p *Processor) countAttempt(b *batch, handler *inbox.Handler, r *inbox.Result) {
-	if r.Repair {
-		return
-	}
-
 	class := string(r.Class)
 	if r.Verdict == inbox.VerdictDone {
 		class = "ok"

@@ -238,13 +238,10 @@ func (b *breaker) isOpen() (why inbox.OpenBreaker, open bool) {
 }
 
 // blamesHandler reports whether a result shows a problem with the handler rather than with one message. known is false
-// if nothing was sent or a repair has failed, so that the result says nothing about the handler.
+// if nothing was sent, so that the result says nothing about the handler.
 func (b *breaker) blamesHandler(r *inbox.Result) (failed, known bool) {
 	if r.Verdict == inbox.VerdictRelease || r.Verdict == inbox.VerdictDone {
 		return false, r.Verdict == inbox.VerdictDone
-	}
-	if r.Repair {
-		return false, false
 	}
 	failure := retries.Classify(r)
 	return r.Verdict == inbox.VerdictRetry && failure.BlamesHandler(b.passRejected.Load()), failure != retries.NotSent

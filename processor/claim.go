@@ -189,7 +189,7 @@ func (p *Processor) wants(
 func (p *Processor) state(handler int64) *handlerState {
 	state := p.handlers[handler]
 	if state == nil {
-		state = &handlerState{}
+		state = &handlerState{loadTurn: make(chan struct{}, 1)}
 		p.mu.Lock()
 		p.handlers[handler] = state
 		p.mu.Unlock()

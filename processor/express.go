@@ -52,6 +52,7 @@ func (p *Processor) Express(snapshot *inbox.Snapshot, messages []inbox.Message) 
 
 		if len(b.claims) > 0 {
 			p.cfg.Metrics.transitions.WithLabelValues(string(inbox.Processing)).Add(float64(len(b.claims)))
+			p.reserveSmall(b, read, nil)
 			p.attempts.Go(func() { p.dispatch(workCtx, b, read) })
 		}
 	}

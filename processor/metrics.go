@@ -19,6 +19,7 @@ type Metrics struct {
 	late           *prometheus.CounterVec
 	breakers       *prometheus.GaugeVec
 	slots          *slotsGauge
+	loading        *prometheus.GaugeVec
 }
 
 var latencyBuckets = []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60, 300}
@@ -27,12 +28,12 @@ var latencyBuckets = []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1
 // handler, such as "handler" or "source".
 func NewMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 	m := NewBasicMetrics(r, prefix, by)
-	r.MustRegister(m.late, m.breakers, m.slots)
+	r.MustRegister(m.late, m.breakers, m.slots, m.loading)
 	return m
 }
 
-// NewBasicMetrics is like NewMetrics, but doesn't register the metrics of late arrivals, circuit breakers and changing
-// slots. It is for a Processor whose handlers have none of these.
+// NewBasicMetrics is like NewMetrics, but doesn't register the metrics of late arrivals, circuit breakers, changing
+// slots and memory. It is for a Processor whose handlers have none of these.
 func NewBasicMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 	m := &Metrics{
 		transitions: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -72,6 +73,10 @@ func NewBasicMetrics(r prometheus.Registerer, prefix, by string) *Metrics {
 			Name: prefix + "_late_total",
 			Help: "Late messages by action: marked (sent with inbox-late, counted per attempt) or held (parked).",
 		}, []string{by, "action"}),
+		loading: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: prefix + "_deliveries_awaiting_memory",
+			Help: "Claimed deliveries that wait for the memory of their large bodies, or for their loading.",
+		}, []string{by}),
 		breakers: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: prefix + "_breaker_open",
 			Help: "1 while the handler's circuit breaker is open on this instance, otherwise 0.",

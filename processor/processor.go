@@ -17,6 +17,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/budget"
 	"github.com/inboxd/inboxd/internal/lib/periodic"
 	"github.com/inboxd/inboxd/internal/lib/tally"
 )
@@ -61,6 +62,7 @@ type Config struct {
 	Metrics   *Metrics // may be shared by Processors
 	Logger    zerolog.Logger
 	Tracer    trace.Tracer // nil turns tracing off
+	Sizes     SizeStore    // required by Pull; if nil, the memory of loaded messages has no limit
 
 	// Serves reports whether this instance can currently claim deliveries for a handler. Nil means every handler.
 	// It is not asked about pull handlers, whose deliveries are claimed while a poll waits for them.
@@ -71,7 +73,6 @@ type Config struct {
 	WatchSlots func(report tally.SlotReport)
 
 	Late      LateStore     // required if any handler detects late arrivals
-	Repairs   RepairChecker // required if any delivery is a repair
 	Breakers  BreakerStore  // required if any handler has a circuit breaker
 	Haste     HasteStore    // if nil, failed deliveries keep their retry time when a breaker closes
 	Waits     WaitStore     // required if the URL of a handler can change
@@ -92,6 +93,8 @@ type Processor struct {
 	cfg      Config
 	wake     chan struct{} // capacity 1; tells the claim loop to poll immediately
 	recorder *recorder
+
+	small, large *budget.Budget // see memory.go
 
 	polls       polls
 	workerCalls chan struct{} // a semaphore for the calls of Report and Extend that use the database
@@ -117,6 +120,10 @@ type handlerState struct {
 	rateBudget rateBudget // unused if the handler has no rate limit
 	sentWriter sentWriter // unused unless inboxd builds the handler's bodies
 
+	// loadTurn is a semaphore for the one slot that waits for memory and loads its message. So the slots get memory in
+	// order, and a handler with many of them can't take all database connections.
+	loadTurn chan struct{}
+
 	// readLimit caps the number of claims, so that their messages can be loaded within ClaimTimeout even if they are
 	// large and the disk is slow. A load that times out sets it to half of the outstanding claims. Every other load
 	// raises it by one. Zero means no limit.
@@ -140,6 +147,7 @@ func New(cfg Config) *Processor {
 		cfg: cfg, wake: make(chan struct{}, 1), recorder: newRecorder(cfg),
 		handlers: make(map[int64]*handlerState), grants: make(chan []inbox.Pace, 1),
 		workerCalls: make(chan struct{}, cfg.Recorders), stopped: make(chan struct{}),
+		small: budget.New(smallBudget), large: budget.New(largeBudget),
 	}
 	p.recorder.lanesAdvanced = p.Wake
 	p.recorder.claimNext = p.claimNext

@@ -45,7 +45,7 @@ func (t *resultCounter) add(batch []inbox.Result, recorded []inbox.Recorded) {
 	defer t.mu.Unlock()
 
 	for i, rec := range recorded {
-		if rec.Stale || batch[i].Verdict == inbox.VerdictRelease || batch[i].DropsRepair() {
+		if rec.Stale || batch[i].Verdict == inbox.VerdictRelease {
 			continue
 		}
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/budget"
 )
 
 // slotQueue queues a handler's claimed deliveries until one of its slots is free. A claim statement costs about the
@@ -27,11 +28,14 @@ type slotQueue struct {
 	busy    int // attempts in flight
 }
 
-// queuedDelivery is a claimed delivery whose message has been loaded.
+// queuedDelivery is a claimed delivery. Its message has been loaded, unless that is deferred.
 type queuedDelivery struct {
 	batch   *batch
 	claim   inbox.Claim
 	message *inbox.Message
+
+	footprint
+	decodedShare *budget.Share // counts the decoded body, unless share does
 }
 
 const (

@@ -39,7 +39,7 @@ func (p *Processor) send(ctx context.Context, b *batch, c inbox.Claim, m *inbox.
 	h := b.snapshot.Handler(c.Handler)
 	state := b.states[c.Handler]
 
-	request := state.begin(h, m)
+	request := state.begin(h)
 	result := p.forward(ctx, h, b.sourceName(c), c, m)
 	if setback := state.observe(h, request, &result); setback != "" {
 		p.cfg.Logger.Info().Str("handler", h.Name).Str("reason", string(setback)).
@@ -48,13 +48,13 @@ func (p *Processor) send(ctx context.Context, b *batch, c inbox.Claim, m *inbox.
 	return result
 }
 
-func (s *handlerState) begin(h *inbox.Handler, m *inbox.Message) retries.Request {
+func (s *handlerState) begin(h *inbox.Handler) retries.Request {
 	if !rises(h) {
 		return retries.Request{}
 	}
 	s.limitMu.Lock()
 	defer s.limitMu.Unlock()
-	return s.rise.Send(h, len(m.Body), time.Now())
+	return s.rise.Send(h, time.Now())
 }
 
 func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inbox.Result) retries.Setback {
@@ -65,13 +65,11 @@ func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inb
 	s.limitMu.Lock()
 	defer s.limitMu.Unlock()
 
-	if r.DropsRepair() {
-		r = &inbox.Result{Claim: r.Claim, Verdict: inbox.VerdictRelease}
-	}
-
 	now := time.Now()
 	if r.Verdict != inbox.VerdictRelease {
-		s.limit.Observe(h, r, s.slotQueue.outstanding.Load() > 1, now)
+		// While a slot waits for memory, the pace of the answers is inboxd's, and not the handler's.
+		lacksMemory := r.Verdict == inbox.VerdictDone && len(s.loadTurn) > 0
+		s.limit.Observe(h, r, s.slotQueue.outstanding.Load() > 1 && !lacksMemory, now)
 	}
 
 	if !rises(h) {

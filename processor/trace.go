@@ -215,7 +215,7 @@ func (p *Processor) traceReports(
 	// The results must still be recorded in ctx's time if the messages are slow to read.
 	ctx, cancel := context.WithTimeout(ctx, traceReadTimeout)
 	defer cancel()
-	messages, err := p.cfg.Store.Messages(ctx, wanted)
+	messages, _, err := p.cfg.Sizes.MessagesUpTo(ctx, wanted, 0) // the traces are in the headers
 	if err != nil {
 		p.cfg.Logger.Warn().Err(err).Str("handler", h.Name).Msg("can't read the traces of a worker's failed deliveries")
 		return

@@ -31,8 +31,8 @@ func (r *reader) readStates(to *statesSpec) func(node) {
 	}
 }
 
-// States is what a sheet says about the events that an app can get twice without harm. All other types are facts, on
-// which an app may book or ship. It is safe for concurrent use.
+// States is what a sheet says about the events that carry an object's whole state. All other types are facts, on which
+// an app may book or ship. It is safe for concurrent use.
 type States struct {
 	Types       []string // carry only a state
 	First, Last []string // create and end the object
@@ -49,7 +49,7 @@ type Subject struct {
 	OwnKey    string // as Catalog.OwnKey reads it
 	BelongsTo string // the subscription, also of an invoice or a checkout
 	Customer  string
-	Status    string // equal in the events that report one change of the object
+	Status    string // equal in the events that report one change of the object, and in those that follow its end
 }
 
 // Carries reports whether a type carries only a state. s may be nil.

@@ -80,8 +80,8 @@ func (e *statusError) Error() string {
 	return fmt.Sprintf("status %d: %s", e.status, cmp.Or(e.detail, "the response is not from inboxd's API"))
 }
 
-// isRefusal reports whether inboxd would refuse the request again. 404 and 409 are not refusals: an instance of an
-// earlier release answers 404 during an upgrade, and an operator can fix the handler while the worker runs.
+// isRefusal reports whether inboxd would refuse the request again. 404 and 409 are not refusals: an operator can
+// create or fix the handler while the worker runs.
 func isRefusal(err error) bool {
 	e, ok := errors.AsType[*statusError](err)
 	if !ok || e.detail == "" {
@@ -133,7 +133,7 @@ func (w *Worker) post(ctx context.Context, operation string, in any, decode func
 	}
 	request.Header.Set("Authorization", "Bearer "+strings.TrimSpace(w.Token))
 	request.Header.Set("Content-Type", "application/json")
-	// One invalid item must not cost the other items their results. Earlier releases ignore the header.
+	// One invalid item must not cost the other items their results.
 	request.Header.Set("Prefer", "handling=lenient")
 	response, err := cmp.Or(w.Client, defaultClient).Do(request)
 	if err != nil {

@@ -72,7 +72,8 @@ test('a broken order stands above the notes, lists the events of its repair, and
   await lookAround(page, 'attention-withheld')
   await fact.check()
   await page.getByRole('dialog').getByText('This sends 1 delivery').waitFor()
-  await page.locator('dialog .caveats').getByText('An app that skips known event IDs ignores the repair').waitFor()
+  for (const caveat of ['also on a state', 'subscribed again as another customer', 'skips known event IDs ignores'])
+    await page.locator('dialog .caveats').getByText(caveat).waitFor()
   const events = page.getByRole('dialog').getByRole('region', { name: 'Events to send' })
   await events.getByRole('link', { name: 'newer' }).waitFor()
   assert.match(await events.innerText(), new RegExp(`^newer\\s+${type} of sub_57\\s*$`))
@@ -182,6 +183,22 @@ test('the repair of a large broken order copies every id, and says that a second
   await lockClipboard(t)
   await dialog.getByRole('button', { name: 'Copy 120 IDs' }).click()
   await until(async () => (await page.evaluate(() => navigator.clipboard.readText())) === ids.join('\n'))
+})
+
+test('the states that the provider has swapped are sent only if their type is ticked', async t => {
+  const { inboxd } = await withBrokenOrder(t)
+  const page = await open(t, inboxd, { token: await inboxd.token('operate'), at: '/handlers/crm' })
+  const withheld = [{ message_type: type, reason: 'swapped', detail: 'it is so', count: 2, messages: ['1', '2'] }]
+  await page.route('**/api/v1/jobs', route => {
+    const isNamed = route.request().postDataJSON().filter.message_type === type
+    return route.fulfill({ json: { groups: [], ...(isNamed ? { deliveries: 2 } : { deliveries: 0, withheld }) } })
+  })
+
+  await page.getByRole('button', { name: 'Send the newer ones again' }).click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByText('This sends nothing').waitFor()
+  await dialog.getByRole('checkbox', { name: type }).check()
+  await dialog.getByText('This sends 2 deliveries').waitFor()
 })
 
 test('a row names its cause', async t => {

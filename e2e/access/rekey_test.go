@@ -92,11 +92,3 @@ func TestRekeyOutlastsAKilledInstance(t *testing.T) {
 	w.Exec(t, `INSERT INTO instance (name, reported_at, state) VALUES ('killed', now() - interval '18 s', '{}')`)
 	rekeyToNext(t, w, 0)
 }
-
-// TestRekeyRefusesAnInstanceThatReportsNoKeys: 0.4.7 is one.
-func TestRekeyRefusesAnInstanceThatReportsNoKeys(t *testing.T) {
-	t.Parallel()
-	w := stoppedShop(t)
-	w.Exec(t, `INSERT INTO instance (name, reported_at, state) VALUES ('earlier', now() + interval '1 hour', '{}')`)
-	rig.WantTexts(t, "the refusal", rekeyToNext(t, w, 1), "earlier", "First upgrade")
-}

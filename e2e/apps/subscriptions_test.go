@@ -27,7 +27,7 @@ import (
 )
 
 var (
-	otherProgram = flag.String("program", "", "another inboxd for TestSubscriptions, which then only counts")
+	otherProgram = flag.String("program", "", "another inboxd for the tests of subscriptions")
 	stripeSheet  = flag.String("stripe-sheet", "../../providers/sheets/stripe.yaml", "the sheet of that program")
 	storySeed    = flag.Uint64("story-seed", 1, "the seed of TestSubscriptions")
 )
@@ -333,7 +333,9 @@ func (s *subscriptionApp) tally(when string) (stale []string, states, facts int)
 // judge counts before and after the operator has run replay --out-of-order.
 func (s *subscriptionApp) judge(isInOrder bool) {
 	t := s.t
-	_, states, _ := s.tally("by itself")
+	if _, states, facts := s.tally("by itself"); states+facts > 0 && *otherProgram == "" {
+		t.Errorf("%d events were repeated, although nobody has asked for that", states+facts)
+	}
 	var reports []string
 	for _, f := range s.process.Findings(t) {
 		if strings.HasPrefix(f.Kind, "order_") {
@@ -344,6 +346,9 @@ func (s *subscriptionApp) judge(isInOrder bool) {
 
 	var job client.Job
 	filter := map[string]any{"handler": "stripe", "out_of_order": true}
+	if *otherProgram == "" {
+		filter["message_type"] = "customer.subscription.updated,customer.subscription.deleted"
+	}
 	s.process.Call(t, http.MethodPost, "/jobs", map[string]any{"action": "replay", "filter": filter}, &job)
 	s.awaitQuiet(20 * time.Second)
 	stale, _, facts := s.tally("after the command")
@@ -365,7 +370,7 @@ func (s *subscriptionApp) judge(isInOrder bool) {
 	if facts > 0 {
 		t.Errorf("%d facts were repeated", facts)
 	}
-	if isInOrder && states+len(reports) > 0 {
-		t.Errorf("without a swap, %d states were repeated, and the findings are %q", states, reports)
+	if isInOrder && len(reports) > 0 {
+		t.Errorf("without a swap, the findings are %q", reports)
 	}
 }

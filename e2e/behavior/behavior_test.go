@@ -2,7 +2,7 @@
 
 // Package behavior runs one script against two versions of inboxd, and compares what programs see of them.
 //
-//	go test -tags behavior ./e2e/behavior -old 38647ac2e035
+//	go test -tags behavior ./e2e/behavior -old 46d30728c97e
 package behavior
 
 import (

@@ -20,10 +20,10 @@ type facts map[string]string
 var (
 	// These are measured, most of them periodically, so even their presence varies. They aren't recorded.
 	measured = regexp.MustCompile(`\.(health|queue_state|refusing|polled_at|duration)$`)
-	// These are random, or are sentences for people, whose wording is not promised. Only their type is a fact.
+	// These are random or encoded, or are sentences, whose wording is not promised. Only their type is a fact.
 	opaque = regexp.MustCompile(`(?i)[. /](secret|secrets.*\.id|token|claim_token|owner|[\w-]*signature|traceparent|` +
 		`nats-msg-id|queue-position|dedup_key|next|detail|title|text|content|summary|description|error|last_error|` +
-		`warnings?|secret_warning)(\[\d+])?$`)
+		`warnings?|secret_warning|selection)(\[\d+])?$`)
 	// These contain message numbers or clocks. Their digits are replaced.
 	numbered = regexp.MustCompile(`(?i)[. ](id|lost|message|inbox-message|delivery|deliveries\[\d+]|example|claim_seq|` +
 		`fence|inbox-fence|webhook-timestamp)(\[\d+])?$`)

@@ -74,7 +74,8 @@ func TestCommandsChangeOnlyWhatTheyName(t *testing.T) {
 			if found := trespasses(changed, name, args); len(found) > 0 {
 				t.Errorf("inboxd %s %s changed what it doesn't name: %s\n%s", name, args, strings.Join(found, ", "), output)
 			}
-			if slices.Contains(mustAct, name) && len(changed) == 0 {
+			lacksID := !withID && slices.ContainsFunc(command.Positional, isOptionalID)
+			if slices.Contains(mustAct, name) && !lacksID && len(changed) == 0 {
 				t.Errorf("inboxd %s %s changed nothing:\n%s", name, args, output)
 			}
 		})

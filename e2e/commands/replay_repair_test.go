@@ -12,7 +12,7 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
-// subscriber is an app behind inboxd connect. Its events are years old, so inboxd repairs nothing by itself.
+// subscriber is an app behind inboxd connect.
 type subscriber struct {
 	*rig.Instance
 	t     *testing.T
@@ -93,7 +93,8 @@ func (s *subscriber) breakOrder() {
 func TestTheRepairSendsOnlyTheNewestState(t *testing.T) {
 	s := newSubscriber(t)
 	s.breakOrder()
-	s.Expect(t, 0, "handlers get app", repairOrder+" --type invoice.paid", "done again")
+	s.Expect(t, 0, "handlers get app", repairOrder+" --type invoice.paid", "also on a state")
+	s.run(0, repairOrder+" --dry-run", "", "also on a state", "subscribed again as another customer")
 	s.run(0, repairOrder, "evt_newest", "1 of invoice.paid", repairOrder+" --type invoice.paid")
 	s.awaitFinding(false)
 }
@@ -149,7 +150,7 @@ func TestABrokenOrderIsDismissed(t *testing.T) {
 	s.awaitFinding(true)
 }
 
-func TestTheProvidersOldSwapIsLeftToTheOperator(t *testing.T) {
+func TestTheProvidersSwapIsLeftToTheOperator(t *testing.T) {
 	s := newSubscriber(t)
 	hasNote := func() bool {
 		err := s.RunTask(t, "order_breaks")
@@ -157,7 +158,8 @@ func TestTheProvidersOldSwapIsLeftToTheOperator(t *testing.T) {
 	}
 	s.post("evt_newest", "customer.subscription.deleted", "sub_1", 1)
 	s.post("evt_old", "customer.subscription.updated", "sub_1", 0)
-	s.run(0, repairOrder, "evt_newest")
+	s.run(1, repairOrder, "", repairOrder+" --type customer.subscription.deleted")
+	s.run(0, repairOrder+" --type customer.subscription.deleted", "evt_newest")
 
 	s.post("evt_second", "customer.subscription.updated", "sub_2", 3)
 	s.post("evt_created", "customer.subscription.created", "sub_2", 2)

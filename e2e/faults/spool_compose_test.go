@@ -20,12 +20,17 @@ func TestComposeSpools(t *testing.T) {
 		Services map[string]struct {
 			Environment map[string]string
 			Volumes     []string
+			DependsOn   map[string]struct{ Required *bool } `yaml:"depends_on"`
 		}
 	}
 	if err := yaml.Unmarshal(rig.ReadFile(t, "../../docker-compose.yml"), &compose); err != nil {
 		t.Fatal(err)
 	}
 	service := compose.Services["inboxd"]
+	if required := service.DependsOn["postgres"].Required; required == nil || *required {
+		t.Error("inboxd requires postgres, so it isn't started during an outage")
+	}
+
 	const volume = "/var/lib/inboxd"
 	if !slices.Contains(service.Volumes, "inboxd:"+volume) {
 		t.Fatalf("the volumes are %q, want one at %s", service.Volumes, volume)

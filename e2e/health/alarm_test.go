@@ -56,6 +56,7 @@ func TestAlarm(t *testing.T) {
 				return w.Start(t, func(c *gateway.Config) {
 					c.DatabaseURL = own.String()
 					c.Settings.Connections = 2
+					c.ReadyTimeout = rig.Patience // or the notice may have a timeout as its cause
 				})
 			}
 			i := start()

@@ -97,7 +97,6 @@ func secretIsCorrectedAfterAScan(s *shop) {
 
 // overtake lets a newer event pass one that the app rejects.
 func (s *shop) overtake() {
-	s.run("handlers change NAME --repair-states=false") // the repair is left to the operator
 	s.rejects.Store("trialing")
 	s.send("sub_a", "trialing", http.StatusOK)
 	s.sendUntilStored("sub_a", "canceled")

@@ -32,7 +32,7 @@ func TestDebeziumRepeats(t *testing.T) {
 	i.Command(t, 0, "sources", "change", "old", "--silent-after", "24h") // the instance loads the source again
 	i.Command(t, 0, "apply", "-f", rig.TempFile(t, i.Command(t, 0, "export")))
 	if n := w.Count(t, `SELECT count(*) FROM source WHERE variant = ''`); n != 1 {
-		t.Error("the stored source has got a variant's name, with which 0.4.7 can't read the queue")
+		t.Error("the stored source has got a variant's name, although its file names none")
 	}
 
 	write := func(id, body string) {

@@ -8,23 +8,29 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/released"
 )
 
-// The build of 6cef2ac4a488 wrote schema92.sql and the folder setup92 through setup, serve and connect, and was killed
-// during an outage of the database. The handlers are paused. The events of a source share an ordering key, and have
-// these numbers:
+// The build of 46d30728c97e wrote schema100.sql and the folder setup100 through setup, serve and connect, and was
+// killed during an outage of the database. The handlers with deliveries are paused. The events of a source share an
+// ordering key, and have these numbers:
 //
 //	source  done  failed  untried  spooled
 //	shops   1, 3  2       4        4 again, 5
 //	stripe  1     2       3        4
-//	events  1             2, 3     4
 //
-// A firewall has answered event 2 of stripe with 202 and a challenge. The source events has Shopify's variant
-// events-by-object, and its handler was paused during the spacing after event 1.
-const schema92Shops = "/in/shops/6DZ34FS5QLY3XF3FHW5O2ZZMOD"
+// The source billing has three subscriptions of Stripe. For two of them, updated came before the older created, so
+// 0.5.0 repaired the state automatically:
+//
+//	subscription  done  repair                               untried
+//	sub_1         1, 2  of 1: accepted
+//	sub_2         3, 4  of 3: one has failed, and one waits  6
+//	sub_3         5
+//
+// The handler batches needs a batch of one, so its stored URL has the prefix that hid it from 0.4.7.
+const schema100Shops = "/in/shops/HT7VLEROXGDTEK2UXDZY474RIX"
 
 // The last release's database, spool and settings open whole, and its unfinished work is finished in order.
-func TestUpgradeSchema92(t *testing.T) {
+func TestUpgradeSchema100(t *testing.T) {
 	t.Parallel()
-	url, _ := released.MigrateDump(t, "../testdata/upgrade/schema92.sql",
+	url, _ := released.MigrateDump(t, "../testdata/upgrade/schema100.sql",
 		// The earlier dumps cover these tables.
 		"accepted_finding", "breaker", "erased_message", "erasure", "gap_check", "gap_event", "gap_state", "gap_type",
 		"handler_pace", "handler_poll", "handler_turn", "hold_alarm", "inbox_biz_key", "incident", "job",
@@ -34,22 +40,19 @@ func TestUpgradeSchema92(t *testing.T) {
 		// These get rows only from a broker, a message without a handler, retention or a job.
 		"queue_lease", "queue_gap", "unrouted", "partition_expiry", "job_skipped")
 	app, received := released.NewApp(t)
-	w, i, ada := released.ServeSetup(t, "../testdata/upgrade/setup92", url, app)
+	w, i, ada := released.ServeSetup(t, "../testdata/upgrade/setup100", url, app)
 
-	released.RepeatOrderState(t, i, schema92Shops, 2, "north", 57)
-	released.PostOrderState(t, i, schema92Shops, 6, "north", 57)
-	ada.Expect(t, 0, "inboxd sources get events --json", `"variant": "events-by-object"`)
-	ada.Expect(t, 0, "inboxd deliveries list --handler stripe --json", `"connection"`, "AWS WAF")
-	if got := w.Count(t, `SELECT count(*) FROM lane WHERE spaced_until IS NOT NULL`); got != 1 {
-		t.Errorf("%d lanes have a spacing, want 1", got)
-	}
+	released.RepeatOrderState(t, i, schema100Shops, 2, "north", 57)
+	released.PostOrderState(t, i, schema100Shops, 6, "north", 57)
+	ada.Expect(t, 0, "inboxd handlers get batches --json", `"url": "`+app+`/batches"`)
 
-	for _, handler := range []string{"shops", "stripe", "events"} {
+	for _, handler := range []string{"shops", "stripe", "billing"} {
 		ada.Expect(t, 0, "inboxd handlers resume "+handler)
 	}
 	awaitFinished(t, w)
 
-	want := map[string][]int{"/shops north": {2, 4, 5, 6}, "/stripe": {2, 3, 4}, "/events": {2, 3, 4}}
+	// The waiting repair isn't sent, and doesn't hold up event 6.
+	want := map[string][]int{"/shops north": {2, 4, 5, 6}, "/stripe": {2, 3, 4}, "/billing": {6}}
 	if got := received(); !maps.EqualFunc(got, want, slices.Equal) {
 		t.Errorf("the app got %v, want %v", got, want)
 	}

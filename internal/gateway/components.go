@@ -92,7 +92,6 @@ func (g *Gateway) openDatabase(ctx context.Context) error {
 	}
 	g.snapshots = g.db.Snapshots()
 	g.hints = g.db.Hints()
-	g.components = append(g.components, g.snapshots.Run, g.hints.Run)
 	g.results = periodic.NewResults(g.snapshots.Now)
 	g.registry.MustRegister(g.results)
 	if !g.cfg.Settings.ReadOnly {
@@ -129,7 +128,9 @@ func (g *Gateway) openReadiness(ctx context.Context) error {
 		options = append(options, postgres.ToRead())
 	}
 	db := g.checksDB.Share(1, options...)
-	g.readiness = &readiness{db: db, snapshots: g.snapshots, log: g.cfg.Log, reporter: g.reporter}
+	g.readiness = &readiness{
+		db: db, snapshots: g.snapshots, log: g.cfg.Log, reporter: g.reporter, timeout: g.cfg.ReadyTimeout,
+	}
 	g.readiness.gated = gateCheck{gate: g.gate, otherReceives: &g.otherReceives}
 	_, g.readiness.logins = dberr.WithLogins(ctx)
 	g.readiness.awaitsKey = func() bool { return g.cfg.Settings.keyFileError() != nil && !g.keyFile.needed.Load() }
@@ -196,9 +197,8 @@ func (g *Gateway) openProcessor(context.Context) error {
 	p := processor.New(processor.Config{
 		Store: watchedDB{g.db, g.reporter}, Late: g.db, Breakers: g.db, Haste: g.db, Waits: g.db, Paces: g.db,
 		Results: g.db, Due: g.db, Snapshots: g.snapshots, Carrier: g.forwarder, Serves: serves, Owner: g.owner,
-		Logger: g.cfg.Log, Pulls: g.db, Signer: g.forwarder, Tracer: g.tracer, Builder: g.forwarder, Sent: g.db,
+		Sizes: g.db, Sent: g.db, Logger: g.cfg.Log, Pulls: g.db, Signer: g.forwarder, Tracer: g.tracer, Builder: g.forwarder,
 		Refresh: g.snapshots.Refresh, WatchSlots: g.reporter.WatchSlots,
-		Repairs: orderbreak.NewChecker(g.db.Pool(), g.catalog, g.snapshots.Current),
 		Metrics: processor.NewMetrics(registry, "inboxd", "handler"), Drain: g.cfg.Settings.Drain,
 	})
 	registry.MustRegister(p.PollMetrics())
@@ -275,14 +275,11 @@ func (g *Gateway) openLeader(context.Context) error {
 	refused := &quarantine.Reviewer{
 		Pool: g.adminDB.Pool(), Snapshot: g.snapshots.Current, Clock: g.snapshots.Now, Verify: g.recheck().Run,
 	}
-	repairer := orderbreak.NewRepairer(orderbreak.Config{
-		Pool: g.adminDB.Pool(), Catalog: g.catalog, Snapshot: g.snapshots.Current, Tell: g.db.Tell,
-		Ready: g.wakeProcessors, Registerer: g.registry, Calm: orderbreak.DefaultCalm,
-	})
+	orderSearch := orderbreak.NewSearch(g.adminDB.Pool(), g.catalog, g.snapshots.Current)
 	g.components = append(g.components, upkeep.Run, func(ctx context.Context) error {
-		tasks := append(repairer.Tasks(), g.laneKeeper.Task(), refused.Task(), asprovider.Task(db.Pool()),
+		periodic.Lead(ctx, log, lead.Leading, nil,
+			orderSearch.Task(), g.laneKeeper.Task(), refused.Task(), asprovider.Task(db.Pool()),
 			(&delivery.Reviewer{Pool: g.leaderDB.Pool()}).Task(g.snapshots.Current, g.wakeProcessors))
-		periodic.Lead(ctx, log, lead.Leading, nil, tasks...)
 		return nil
 	})
 	return nil
@@ -323,7 +320,6 @@ func (g *Gateway) openIngest(context.Context) error {
 		BatchRows: settings.BatchRows, CommitTimeout: settings.CommitTimeout,
 		Tracer: g.tracer, TrustedTraces: settings.TraceTrustedSources, Spool: g.spool,
 	})
-	g.components = append(g.components, g.runIngest)
 	return nil
 }
 
@@ -347,6 +343,6 @@ func (g *Gateway) openRelays(context.Context) error {
 		Owner: g.owner, Registerer: g.registry, Logger: g.cfg.Log, Drain: g.cfg.Settings.Drain,
 		Leaves: func(s *inbox.Source) bool { return !g.active.Load() || g.leavesSource(s) },
 	})
-	g.senders = append(g.senders, g.relays.Run)
+	g.components = append(g.components, g.relays.Run)
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -57,6 +58,9 @@ type Config struct {
 
 	// Mistakes says what is probably wrong with the settings. inboxd doctor --production reports it.
 	Mistakes []string
+
+	// ReadyTimeout limits the readiness check of the database. Zero means a second. Tests raise it for a busy machine.
+	ReadyTimeout time.Duration
 }
 
 // Gateway is one instance of inboxd. It uses no global state, so a test can run several in one process.
@@ -68,7 +72,6 @@ type Gateway struct {
 
 	closers    []func()                          // close functions, in the order of opening
 	components []func(ctx context.Context) error // run until the gateway stops
-	senders    []func(ctx context.Context) error // the components that pass messages to ingest
 	tasks      []periodic.Task                   // the gateway's own; components start theirs
 	results    *periodic.Results                 // of all tasks
 
@@ -167,8 +170,8 @@ func (g *Gateway) Close() {
 	g.closers = nil
 }
 
-// Run serves until ctx is done, and then shuts down in order. It fails the readiness probe, finishes open requests,
-// commits their messages, finishes and records attempts in flight, and closes the connections.
+// Run serves until ctx is done, and then shuts down in order. It fails the readiness probe, finishes and records
+// attempts in flight, finishes open requests, commits their messages, and closes the connections.
 func (g *Gateway) Run(ctx context.Context) error {
 	defer g.Close()
 	if err := g.settleKeyFile(ctx); err != nil && !errors.Is(err, inbox.ErrUnavailable) {
@@ -188,9 +191,7 @@ func (g *Gateway) Run(ctx context.Context) error {
 	if !g.cfg.Settings.ReadOnly {
 		group.Go(func() error { g.awaitActive(ctx); return nil })
 	}
-	for _, run := range g.components {
-		group.Go(func() error { return run(ctx) })
-	}
+	g.startAll(ctx, group)
 	g.cfg.Log.Info().Strs("roles", g.cfg.Settings.Roles).Str("version", g.cfg.Version).
 		Stringer("admin", g.admin.Addr()).Msg("running")
 	err := group.Wait()
@@ -233,19 +234,40 @@ func isWrongName(err error) bool {
 	return wrong
 }
 
-// runIngest runs ingest and the components that pass messages to it. They wait for its commits, so ingest stops last.
-func (g *Gateway) runIngest(ctx context.Context) error {
-	committing, stop := context.WithCancel(context.WithoutCancel(ctx))
-	defer stop()
-	var committers errgroup.Group
-	committers.Go(func() error { return g.ingest.Run(committing) })
-	senders, ctx := errgroup.WithContext(ctx)
-	for _, run := range g.senders {
-		senders.Go(func() error { return run(ctx) })
+// startAll runs the instance's parts in group. They stop in three steps:
+//  1. The components stop when ctx is done. A processor may take long.
+//  2. The public listener closes only then, because the requests of that time can still be stored or spooled.
+//  3. The parts that those requests and the relays need stop last: ingest commits their messages, and the snapshot has
+//     a secret that was rotated meanwhile.
+func (g *Gateway) startAll(ctx context.Context, group *errgroup.Group) {
+	var components, listener sync.WaitGroup
+	start := func(step *sync.WaitGroup, run func(context.Context) error) {
+		step.Add(1)
+		group.Go(func() error {
+			defer step.Done()
+			return run(ctx)
+		})
 	}
-	err := senders.Wait()
-	stop()
-	return errors.Join(err, committers.Wait())
+	for _, run := range g.components {
+		start(&components, run)
+	}
+
+	lasting, stop := context.WithCancel(context.WithoutCancel(ctx))
+	group.Go(func() error { return g.snapshots.Run(lasting) })
+	group.Go(func() error { return g.hints.Run(lasting) })
+	if g.ingest != nil {
+		group.Go(func() error { return g.ingest.Run(lasting) })
+		start(&listener, func(ctx context.Context) error {
+			return g.serve(ctx, g.public, g.afterStart(g.missesSpool, mux(g.publicRoutes())), components.Wait)
+		})
+	}
+
+	group.Go(func() error {
+		components.Wait()
+		listener.Wait()
+		stop()
+		return nil
+	})
 }
 
 // wakeProcessors wakes this instance's processor directly, and the others with a hint through the database.

@@ -30,7 +30,7 @@ func (g *Gateway) openReporter(context.Context) error {
 	g.reporter = &health.Reporter{
 		Store: g.incidents, Counter: g.counter, Clock: g.snapshots.Now, Name: g.owner, Roles: g.cfg.Settings.Roles,
 		Many: g.cfg.Settings.RefusedRatio, Ready: func() bool { return g.readiness.reaches.Load() },
-		Tasks: g.results.Tasks, Keys: g.db.KeyFingerprints,
+		Tasks: g.results.Tasks, Keys: g.db.KeyFingerprints, Schema: postgres.LatestSchema(),
 		Faults: func() tally.Faults {
 			if s := g.snapshots.Current(); s != checked {
 				checked = s

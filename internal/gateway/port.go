@@ -28,9 +28,6 @@ func (g *Gateway) openPublic(context.Context) (err error) {
 		return err
 	}
 	g.readiness.db.Announce(g.PublicURL(), Hostname())
-	g.senders = append(g.senders, func(ctx context.Context) error {
-		return g.serve(ctx, g.public, g.afterStart(g.missesSpool, mux(g.publicRoutes())))
-	})
 	return nil
 }
 
@@ -51,7 +48,7 @@ func (g *Gateway) openAdmin(context.Context) (err error) {
 	})
 	g.components = append(g.components, func(ctx context.Context) error {
 		routes := g.afterStart(callsAPI, mux(g.adminRoutes(ctx.Done())))
-		return g.serve(ctx, g.admin, stripOptionalPrefix(g.adminPrefix(), routes))
+		return g.serve(ctx, g.admin, resetUnfinished(stripOptionalPrefix(g.adminPrefix(), routes)), func() {})
 	})
 	return nil
 }

@@ -11,12 +11,13 @@ import (
 
 const (
 	maxHeaderBytes  = 64 << 10         // of a request; providers send a few hundred bytes
-	inFlightTimeout = 15 * time.Second // limits the wait for requests in flight, after the drain delay
+	inFlightTimeout = 15 * time.Second // limits the wait for requests in flight, after the listener has closed
 )
 
 // serve answers requests until ctx is done, and then shuts down without interrupting one. During the drain delay it
-// still accepts requests, so that load balancers have time to see that the instance is not ready.
-func (g *Gateway) serve(ctx context.Context, p *port, handler http.Handler) error {
+// still accepts requests, so that load balancers have time to see that the instance is not ready. It goes on
+// accepting them until await returns.
+func (g *Gateway) serve(ctx context.Context, p *port, handler http.Handler, await func()) error {
 	var draining atomic.Bool
 	server := &http.Server{
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -32,6 +33,7 @@ func (g *Gateway) serve(ctx context.Context, p *port, handler http.Handler) erro
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    maxHeaderBytes,
 		TLSConfig:         p.certificate,
+		ConnContext:       withConn,
 	}
 	failed := make(chan error, 1)
 	go func() {
@@ -48,6 +50,7 @@ func (g *Gateway) serve(ctx context.Context, p *port, handler http.Handler) erro
 	}
 	draining.Store(true)
 	time.Sleep(g.cfg.Settings.DrainDelay)
+	await()
 	stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), inFlightTimeout)
 	defer cancel()
 	err := server.Shutdown(stop)

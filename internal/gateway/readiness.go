@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,7 @@ type readiness struct {
 	db        *postgres.DB
 	snapshots *postgres.Snapshots
 	metric    prometheus.Gauge // whether it is ready
+	timeout   time.Duration    // see Config.ReadyTimeout
 
 	canSpool   func() bool // reports whether the instance can accept requests without the database
 	isSpooling func() bool // reports whether it does so now
@@ -159,7 +161,7 @@ func (h *readiness) ready(ctx context.Context) error {
 	}
 	if time.Since(h.checked) > readyCache {
 		// The result is shared, so one client's disconnect must not cancel the check.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readyTimeout)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cmp.Or(h.timeout, readyTimeout))
 		defer cancel()
 		started := time.Now()
 		var reported error

@@ -186,7 +186,7 @@ type Settings struct {
 	Spool        string `group:"Spool" type:"url" placeholder:"URL" help:"Where verified requests are stored while the database can't commit them: file:///folder or s3://bucket/prefix?endpoint=https://…&region=…. S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. The files are encrypted with --secret-keys. If empty, such requests get a 503."`
 	SpoolMaxSize string `group:"Spool" default:"10GiB" placeholder:"SIZE" help:"Size of the spool at which requests get a 503 again."`
 
-	DrainDelay time.Duration `group:"Shutdown" default:"3s" help:"How long the server keeps accepting requests after SIGTERM. /readyz already fails during this time, so that load balancers can react."`
+	DrainDelay time.Duration `group:"Shutdown" default:"3s" help:"The minimum time for which the server keeps accepting requests after SIGTERM. /readyz already fails during this time, so that load balancers can react."`
 	Drain      time.Duration `group:"Shutdown" default:"20s" help:"How long to wait for delivery attempts in flight after SIGTERM."`
 
 	QuarantineCount int           `group:"Refused requests" default:"1000" help:"Maximum number of refused requests kept per source for inspection; 0 keeps none. These limits don't apply to acknowledged requests with a different body."`

@@ -19,7 +19,7 @@ type Filter struct {
 	BizKey      string
 	OrderingKey string
 	From, To    time.Time // the time of receipt: From is inclusive, To is exclusive
-	// Only these messages; omitempty keeps stored job filters readable by older builds.
+	// Only these messages.
 	Messages    []int64 `json:",omitempty"`
 	Within      *Reach
 	OldestFirst bool `json:",omitempty"` // set for all jobs except those created by older builds

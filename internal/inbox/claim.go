@@ -62,7 +62,7 @@ type Claim struct {
 	// Behind is how many deliveries waited behind this one in its lane, at least. It is 0 if they weren't counted.
 	Behind int
 
-	// Repair marks a replay with which inboxd restores an object's newest state. It has one attempt.
+	// Repair marks an automatic repair that 0.5.0 has created. It must not be sent, and its release ends it.
 	Repair bool
 }
 
@@ -149,7 +149,6 @@ const (
 	VerdictDone                     // the handler accepted the message
 	VerdictRetry                    // retry after Delay, or park the delivery if no retries are left
 	VerdictPermanent                // a retry can't succeed: park the delivery
-	VerdictWithdraw                 // not sent: a repair's conditions no longer hold, as Error says
 )
 
 // Result is what a processor reports about one claim.
@@ -171,11 +170,6 @@ type Result struct {
 	Unreached      bool          // no connection was established, so the handler hasn't seen the message
 	Next           *Hold         // for VerdictDone: the store may claim the lane's next delivery; one token for a batch
 	SentTo         *Handler      // for VerdictRetry: the handler as the attempt knew it; nil for a worker's report
-}
-
-// DropsRepair reports whether the result ends a repair that the handler hasn't accepted.
-func (r *Result) DropsRepair() bool {
-	return r.Repair && r.Verdict != VerdictDone && r.Verdict != VerdictRelease
 }
 
 // HandlerDown reports whether the attempt got no answer from the handler's own code, at a time when the handler was

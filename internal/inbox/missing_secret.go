@@ -10,7 +10,7 @@ import (
 // MissingSecret is stored in place of a secret that an applied file mentions and the installation doesn't have. Its
 // source accepts nothing, and its handler is sent nothing, until an operator enters the secret.
 //
-// It has the form of a reference that no release resolves, so earlier releases don't use it as a key either.
+// It has the form of a reference that is never resolved, so it can't be used as a key.
 const MissingSecret Secret = "env:INBOXD_SECRET_NOT_ENTERED"
 
 // MissingSecrets returns the API's fields whose secrets have not been entered.

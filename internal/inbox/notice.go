@@ -35,8 +35,6 @@ const (
 
 	NoticeDatabaseRecovered NoticeType = "database.recovered" // after a failover, a crash or a restore
 
-	NoticeHandlerRepaired NoticeType = "handler.repaired" // a handler has accepted its first repair in a week
-
 	// Only handlers with Incidents get these types. The id of such a notice is TYPE/INCIDENT/SEQUENCE.
 	NoticeIncidentOpened  NoticeType = "incident.opened"
 	NoticeIncidentUpdated NoticeType = "incident.updated" // its severity changed, it grew worse or it has lasted long
@@ -50,7 +48,7 @@ func (h *Handler) Admits(source, messageType string) bool {
 		return true
 	}
 	switch NoticeType(messageType) {
-	case NoticeDatabaseRecovered, NoticePartitionMissing, NoticeSnapshotHeld, NoticeHandlerRepaired:
+	case NoticeDatabaseRecovered, NoticePartitionMissing, NoticeSnapshotHeld:
 		return true // events that open no incident
 	}
 	return h.Incidents == strings.HasPrefix(messageType, "incident.")

@@ -195,9 +195,6 @@ type Handler struct {
 	PassRejected bool
 	PassAfter    time.Duration // how long later messages wait after the handler's own rejection; 0 means 45 s
 
-	// RepairStates lets inboxd send an object's newest state again, after the handler has accepted an older event.
-	RepairStates bool
-
 	Delay time.Duration // the first attempt waits this long after a message's receipt
 
 	// LatestOnly sends only the newest of the waiting deliveries with one source, tenant, type and object. It

@@ -81,7 +81,6 @@ func HandlerSettings(h *Handler) []Setting {
 		{"when_parked", &h.WhenParked},
 		{"pass_rejected", &h.PassRejected},
 		{"pass_after", &h.PassAfter},
-		{"repair_states", &h.RepairStates},
 		{"breaker_failures", &h.Breaker.Failures},
 		{"breaker_attempts", &h.Breaker.Attempts},
 		{"breaker_pause", &h.Breaker.Pause},

@@ -173,6 +173,11 @@ states:
   customer:
     - {text: "{json:data.object.id}", when: [{value: "{json:data.object.object}", equals: customer}]}
     - "{json:data.object.customer}"
+  # Updates can follow a subscription's deletion. Its other statuses are left out, because two events of one second with
+  # the same status can still differ.
+  status:
+    - text: "{json:data.object.status}"
+      when: [{value: "{json:data.object.status}", matches: 'canceled|incomplete_expired'}]
 biz_key: {types: [payment_intent.succeeded, checkout.session.completed], from: "{json:data.object.id}"}
 lookup_keys:
   - "{json:data.object.metadata.order_id}"

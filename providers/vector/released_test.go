@@ -20,7 +20,7 @@ import (
 var update = flag.Bool("update", false, "write "+released+" from the sheets of this checkout")
 
 // released has a line for each accepted vector and each variant that accepts it, and one for each sheet's default.
-// The columns are the provider, the variant, the vector's name and the result. Commit 38647ac2e035 wrote it.
+// The columns are the provider, the variant, the vector's name and the result. Commit 46d30728c97e wrote it.
 // It also has the defaults of earlier releases.
 const released = "testdata/released.tsv"
 

@@ -135,13 +135,6 @@ const advanced = (h: Handler): HandlerSetting[] => [
     irrelevant: h.ordering !== 'key' || !h.pass_rejected
   },
   {
-    field: 'repair_states',
-    label: 'Restore the newest state',
-    hint: 'inboxd sends a subscription’s newest state again if an older event has overwritten it',
-    choices: { true: 'yes', false: 'no' },
-    irrelevant: h.ordering !== 'key'
-  },
-  {
     field: 'late',
     label: 'Late messages',
     hint: 'messages that arrive after a newer one with the same ordering key',
@@ -218,7 +211,6 @@ function bodyOf(h: Handler, changes: Change[]): Schemas['HandlerChange'] {
     const current = h[field as keyof Handler]
     if (Array.isArray(current)) body[field] = splitList(text).map(n => parseNumber(label, n))
     else if (switches.includes(field)) body[field] = text !== ''
-    else if (field === 'repair_states') body[field] = text === 'true'
     else if (field === 'pull_every') body[field] = text || '0s'
     else if (field === 'max_concurrency') body[field] = parseNumber(label, text || '0')
     else body[field] = burstValue(field, label, text) ?? (typeof current === 'number' ? parseNumber(label, text) : text)

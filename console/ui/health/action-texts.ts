@@ -63,7 +63,11 @@ function jobText({ action, filter }: Schemas['NewJob'], f: Finding): ActionText 
     return { caveats: ['Correct the expression first. If the handler doesn’t need them, choose “This is intended”.'] }
   if (filter.out_of_order !== true) return undefined
 
-  const caveats = ['An app that skips known event IDs ignores the repair, so delete its records of these events first.']
+  const caveats = [
+    'Your app acts again on each event that it gets, also on a state: it may grant credits or send a mail twice.',
+    'A cancellation can hit a user who has subscribed again as another customer.',
+    'An app that skips known event IDs ignores the repair, so delete its records of these events first.'
+  ]
   if (f.needs === 'lookup')
     caveats.push('One key has too many messages for this repair. “Details” says what to do for it.')
   return { caveats }

@@ -1,4 +1,4 @@
-// The events that the repair of a broken order withholds, and the choice of the facts among them.
+// The events that the repair of a broken order withholds, and the choice of those that need their type named.
 import { type JSX, useRef } from 'view'
 import type { Schemas } from '../api'
 import { plural } from '../lib/format'
@@ -8,6 +8,8 @@ type Action = Schemas['FindingAction']
 type Withheld = Schemas['WithheldEvents']
 
 const linked = 5 // of the messages that are withheld for one reason
+
+const needsType = (w: Withheld): boolean => w.reason === 'fact' || w.reason === 'swapped'
 
 // The API takes globs between commas. Only * matches an event without a type.
 const globOf = (type: string): string => (type === '' ? '*' : type.replace(/[,*?[\\\s]/g, '?'))
@@ -29,13 +31,13 @@ interface Props {
 export function RepairFacts({ withheld, ticked, onChange }: Props): JSX.Element {
   // A ticked type is no longer withheld, but keeps its box.
   const offered = useRef(new Set<string>()).current
-  for (const w of withheld) if (w.reason === 'fact') offered.add(w.message_type)
+  for (const w of withheld) if (needsType(w)) offered.add(w.message_type)
   const toggle = (type: string) => onChange(ticked.includes(type) ? ticked.filter(t => t !== type) : [...ticked, type])
 
   return (
     <div class="repair-withheld">
       {withheld
-        .filter(w => w.reason !== 'fact')
+        .filter(w => !needsType(w))
         .map(w => (
           <p key={w.message_type + w.reason}>
             Withheld, because {w.detail}: {plural(w.count, 'event')} of {w.message_type || 'no type'} (

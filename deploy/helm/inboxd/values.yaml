@@ -49,7 +49,7 @@ securityContext:
 deployment:
   replicas: 2 # ignored with autoscaling
   resources:
-    requests: {cpu: 250m, memory: 256Mi}
+    requests: {cpu: 250m, memory: 256Mi} # for ordinary webhooks; large bodies need 1Gi, see docs/install.md
   autoscaling:
     enabled: false
     minReplicas: 2

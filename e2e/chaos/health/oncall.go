@@ -42,7 +42,7 @@ var (
 	severities = map[string]judge.Severity{"warning": judge.Warning, "critical": judge.Critical}
 
 	// events are notices that belong to no incident.
-	events = []string{"database.recovered", "handler.repaired", "partition.missing", "snapshot.held"}
+	events = []string{"database.recovered", "partition.missing", "snapshot.held"}
 
 	messageNumber = regexp.MustCompile(`\d+$`)
 	newFindings   = regexp.MustCompile(`^There is another problem \((.+?)\)`)

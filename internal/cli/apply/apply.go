@@ -111,8 +111,6 @@ func (f *configuration) send(ctx context.Context, api *client.Client) (client.Ap
 	_, wrongServer := errors.AsType[*cli.WrongServerError](err)
 	switch {
 	case err == nil || wrongServer:
-	case answered && refusal.Status == http.StatusNotFound:
-		err = errors.New("this server's release doesn't have apply. Upgrade the server first")
 	case answered && refusal.Status < http.StatusInternalServerError:
 		err = f.locate(refusal)
 	case f.request.DryRun == nil || !*f.request.DryRun:

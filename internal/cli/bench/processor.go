@@ -48,7 +48,7 @@ func (cmd *processorCommand) Run(ctx context.Context, p *Program) error {
 	reporter := &attemptReporter{DB: db, failures: cmd.Failures, out: json.NewEncoder(p.Out)}
 	return processor.New(processor.Config{
 		Store: reporter, Snapshots: snapshots, Carrier: reporter, Owner: fmt.Sprint("bench ", os.Getpid()),
-		Logger:  settings.Logger(p.Err),
+		Sizes: db, Logger: settings.Logger(p.Err),
 		Metrics: processor.NewMetrics(prometheus.NewRegistry(), "inboxd", "handler"),
 	}).Run(ctx)
 }

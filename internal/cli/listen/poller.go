@@ -185,7 +185,7 @@ func (p *poller) prepareRetry(err error) bool {
 		}
 	}
 	switch {
-	case cli.HasStatus(err, http.StatusNotFound): // the listener has expired, or an earlier release has answered
+	case cli.HasStatus(err, http.StatusNotFound): // the listener has expired
 		p.registered = false
 	case cli.HasStatus(err, http.StatusUnprocessableEntity) && p.registered:
 		p.output.notice("The server's database was restored or replaced, so events may be missing or repeated.")

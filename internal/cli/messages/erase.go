@@ -171,10 +171,8 @@ func (cmd *messagesErase) plan(ctx context.Context, api *client.Client) (client.
 			}
 		}
 		addSearched(all.Searched, page.Searched)
-		if page.Selection != nil { // an earlier release has none
-			selection.WriteString("," + *page.Selection)
-			all.Selection = new(selection.String()[1:])
-		}
+		selection.WriteString("," + *page.Selection)
+		all.Selection = new(selection.String()[1:])
 
 		request.Cursor = page.Next
 		all.Next = page.Next

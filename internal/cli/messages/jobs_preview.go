@@ -9,15 +9,14 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
+	"github.com/inboxd/inboxd/internal/feature/orderbreak"
 )
 
 // This file has the dry run of a job. A notice gives some commands with --dry-run, and leaves their caveats to it.
 
 const (
 	repeatForReal = "Nothing was changed. If that is what you want, repeat the command without --dry-run."
-	repairCaveats = "Your app would get these events a second time. An app that skips known event IDs ignores the " +
-		"repair, so delete its records of these IDs first."
-	factsCaveat = "What your app does on the types in --type, such as booking or shipping, is done again."
+	factsCaveat   = "What your app does on the types in --type, such as booking or shipping, is done again."
 )
 
 // previewJob prints what a job would do.
@@ -51,7 +50,7 @@ func previewJob(ctx context.Context, c *cli.IO, f *cli.RemoteFlags, api *client.
 	}
 
 	if job.Filter.OutOfOrder != nil {
-		fmt.Fprintln(c.Err, repairCaveats)
+		fmt.Fprintln(c.Err, orderbreak.Caveats)
 	}
 	if job.Filter.OutOfOrder != nil && job.Filter.MessageType != nil {
 		fmt.Fprintln(c.Err, factsCaveat)

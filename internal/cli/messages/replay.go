@@ -23,7 +23,7 @@ type ReplayCommand struct {
 	ToHandler  []string                `placeholder:"NAME,…" help:"Deliver only to these handlers. With filter flags, give just one. If --handler names another handler, its messages are sent to this handler, except those that this handler already received."`
 	Status     *client.JobFilterStatus `placeholder:"S" explains_values:"" help:"Status of the messages to replay: FAILED, MANUAL_REQUIRED (parked), DONE, DISCARDED, UNROUTED or DUPLICATE. FAILED is the same as --failed. DONE includes those that were marked as delivered, unless you give a time of delivery. With a time of delivery, the default is DONE."`
 	Missed     bool                    `help:"Select stored messages that match the handler in --to-handler and that it has never received. With --status DISCARDED, only those that were discarded at a deleted handler."`
-	OutOfOrder bool                    `help:"Select the messages that restore the order at the handler in --handler, after the finding order_broken. Of webhooks, it sends only the newest states. --type adds facts such as invoice.paid, separated by commas, which your app may then book again."`
+	OutOfOrder bool                    `help:"Select the messages that restore the order at the handler in --handler, after the finding order_broken or order_swapped. Of webhooks, it sends only the newest states. --type adds facts such as invoice.paid, and the states that the provider has swapped, separated by commas. Your app acts again on each event, so use --dry-run first."`
 	filters.Set
 	jobFlags
 	WaitFlags

@@ -15,8 +15,8 @@ import (
 	"github.com/inboxd/inboxd/internal/core/filters"
 )
 
-// A replay of what has failed asks the server for retries, which earlier releases understand too. No server can
-// mistake those requests for a replay to a handler that has accepted the message.
+// A replay of what has failed asks the server for retries, which can't reach a handler that has accepted the
+// message.
 
 // statuses returns the values of --status, which can be a list such as failed,parked.
 func (cmd *ReplayCommand) statuses() (list []client.DeliveryStatus) {

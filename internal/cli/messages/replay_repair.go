@@ -10,7 +10,6 @@ import (
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/core/neweststate"
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
 )
 
@@ -40,24 +39,24 @@ func explainWithheld(c *cli.IO, job client.NewJob, withheld []client.WithheldEve
 		return
 	}
 
-	var facts []string
+	var types []string
 	fmt.Fprintln(c.Err, "Withheld:")
 	for _, w := range withheld {
 		messageType := cli.Untrusted(cmp.Or(w.MessageType, "no type"))
 		fmt.Fprintf(c.Err, "  %d of %s, because %s. Messages: %s\n", w.Count, messageType, w.Detail, someNumbers(w.Messages))
-		if w.Reason == string(neweststate.Fact) {
-			facts = append(facts, w.MessageType)
+		if orderbreak.Reason(w.Reason).NeedsType() {
+			types = append(types, w.MessageType)
 		}
 	}
 
 	handler := *job.Filter.Handler
-	if len(facts) > 0 {
+	if len(types) > 0 {
 		var named []string
 		if job.Filter.MessageType != nil {
 			named = append(named, *job.Filter.MessageType)
 		}
 		fmt.Fprintln(c.Err, "If your app can take those types twice, send them too. What it does on them is done again:")
-		fmt.Fprintln(c.Err, " ", orderbreak.Command(handler, strings.Join(append(named, orderbreak.TypeList(facts)), ",")))
+		fmt.Fprintln(c.Err, " ", orderbreak.Command(handler, strings.Join(append(named, orderbreak.TypeList(types)), ",")))
 	}
 	fmt.Fprintln(c.Err, "Otherwise check those objects in your app, and then end the finding:")
 	fmt.Fprintln(c.Err, "  inboxd handlers dismiss-order", handler)

@@ -79,11 +79,8 @@ func (f WaitFlags) followJob(
 		}
 		job = next
 		o, ended := job.Outcome, job.Status != client.JobRunning
-		if !f.Wait || job.Action == client.JobActionDone || job.Action == client.JobActionDiscard {
+		if !f.Wait || o == nil { // only a retry or a replay has an outcome
 			return progressLine(job), ended, nil
-		}
-		if o == nil {
-			return "", false, errors.New("--wait needs a newer server: this one doesn't report a job's outcome")
 		}
 		// A replay stops at an open breaker until the handler recovers.
 		ended = ended || (job.Action == client.JobActionReplay && slices.ContainsFunc(o.Problems,

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 
 	"github.com/inboxd/inboxd/client"
@@ -77,8 +76,6 @@ func (cmd *ConnectCommand) Run(ctx context.Context, c *cli.IO) error {
 	}
 	made, err := client.Read[client.Connected](api.ConnectProvider(ctx, request))
 	switch refusal, refused := errors.AsType[*client.Error](err); {
-	case refused && refusal.Status == http.StatusNotFound && cmd.Source == "":
-		return errors.New("this server's release doesn't have connect. Upgrade the server first")
 	case refused && refusal.Type == client.ProblemNameTaken:
 		return fmt.Errorf("%w\n%s", err, cmd.waysOn(ctx, api, request.Source.Name))
 	case err != nil:

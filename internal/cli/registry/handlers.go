@@ -33,7 +33,7 @@ type HandlersCommand struct {
 	Blocked      handlersBlocked       `cmd:"" help:"For a handler that receives messages in order, list the ordering keys that are blocked by a failed delivery."`
 	Tenants      handlersTenants       `cmd:"" help:"For a handler with a tenant rate, list the tenants that have waited longest."`
 	Release      handlersRelease       `cmd:"" help:"Send the deliveries that a tenant has now without waiting for its rate. Its later messages are limited again."`
-	DismissOrder handlersDismissOrder  `cmd:"" help:"End the finding order_broken without sending anything. A later break is reported again."`
+	DismissOrder handlersDismissOrder  `cmd:"" help:"End the findings order_broken and order_swapped without sending anything. A later break is reported again."`
 	Try          handlersTry           `cmd:"" help:"Show which recent messages a handler with these filters would receive, and what a transform builds from them. Nothing is delivered."`
 }
 
@@ -132,7 +132,6 @@ type handlerFlags struct {
 	WhenParked        *string  `placeholder:"HOW" enum:"block,skip" help:"With --ordering key, what happens to later messages with the same key when a delivery is parked: block makes them wait, skip delivers them anyway."`
 	PassRejected      *bool    `help:"Let later messages pass one that keeps failing. Retry early after a recovery."`
 	PassAfter         *string  `placeholder:"D" help:"With --pass-rejected, how long later messages wait after the app has rejected one, from 1s to 45s."`
-	RepairStates      *bool    `help:"With --ordering key, send an object's newest state again if the handler has accepted an older event after it. The default is true."`
 	BreakerFailures   *int     `placeholder:"N" help:"Open the circuit breaker after this many failures; 0 disables it. While it is open, deliveries wait and only occasional trial attempts are sent."`
 	BreakerAttempts   *int     `placeholder:"N" help:"Number of recent attempts among which --breaker-failures are counted; 0 counts consecutive failures."`
 	BreakerPause      *string  `placeholder:"D" help:"How long an open circuit breaker waits before each trial attempt."`

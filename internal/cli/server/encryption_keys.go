@@ -87,9 +87,6 @@ func (cmd *secretsRekey) checkKeyIsKept(ctx context.Context, c *cli.IO, db *post
 	case len(holders.Without) > 0:
 		return fmt.Errorf(unchanged+"these running instances have another first key: %s. Check the order of this "+
 			"command's keys, or follow docs/secrets.md#replace-a-key", cli.OneLine(strings.Join(holders.Without, ", ")))
-	case len(holders.Unknown) > 0:
-		return fmt.Errorf(unchanged+"these instances run a release that doesn't report its keys: %s. First upgrade "+
-			"or stop them", cli.OneLine(strings.Join(holders.Unknown, ", ")))
 	case len(holders.With) == 0 && !isInFile:
 		return errors.New(unchanged + "no instance is running and the first key is in no file, so it could get lost. " +
 			"Start an instance with the key, or put the key into the file of --secret-keys-file")

@@ -8,7 +8,6 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 )
 
-// TestAdviseSettingsFile: the commands are those that an instance of 0.4.7 advises too.
 func TestAdviseSettingsFile(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct{ command, path, want string }{

@@ -157,7 +157,10 @@ var examples = map[string][]string{
 	"quarantine reasons": {"inboxd quarantine reasons"},
 	"quarantine get":     {"inboxd quarantine get 12 --body"},
 	"quarantine verify":  {"inboxd quarantine verify --source shop --dry-run"},
-	"quarantine delete":  {"inboxd quarantine delete 12 13"},
+	"quarantine delete": {
+		"inboxd quarantine delete 12 13",
+		"inboxd quarantine delete --source shop --refused-for different_body",
+	},
 
 	"tokens create": {
 		"inboxd tokens create monitoring --role read --expires 90d",

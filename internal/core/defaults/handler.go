@@ -72,7 +72,7 @@ func NewHandler(name string) *inbox.Handler {
 	return &inbox.Handler{
 		Name: name, MessageTypes: []string{"*"}, Concurrency: 10, Timeout: 30 * time.Second, MaxRetryCount: 36,
 		Backoff: inbox.Backoff{Base: 5 * time.Second, Cap: time.Hour, Factor: 2, Jitter: 0.1},
-		Breaker: inbox.Breaker{Pause: 30 * time.Second}, BodyForm: inbox.BodyFormItem, RepairStates: true,
+		Breaker: inbox.Breaker{Pause: 30 * time.Second}, BodyForm: inbox.BodyFormItem,
 		Late: inbox.LateIgnore, Ordering: inbox.OrderingNone, WhenParked: inbox.WhenParkedBlock, PassAfter: retries.Grace,
 	}
 }

@@ -27,6 +27,6 @@
 // A file has the name of its transition, such as claim.go or reclaim.go. Begin with record.go, which has the steps that
 // follow an attempt. fail.go also parks and excuses. The files pass*.go choose a lane's head with pass_rejected, and
 // the files supersede*.go have the transitions of latest_only. spacing.go makes a lane that has fallen behind wait
-// after an acceptance, and spacing_late.go before a spooled or fetched message. repair.go creates and ends the replays
-// that restore an object's newest state. columns.go lists the legal rows.
+// after an acceptance, and spacing_late.go before a spooled or fetched message. repair.go drops the automatic repairs
+// of 0.5.0. columns.go lists the legal rows.
 package delivery

@@ -65,14 +65,6 @@ func TestModel(t *testing.T) {
 		}, "finish", "fail", "park", "release", "reclaim", "retry", "advance", "replay", "supersede", "wake",
 			"choose head", "end probe", "pass", "step back, PENDING", "step back, FAILED")
 	})
-	t.Run("with repairs", func(t *testing.T) {
-		t.Parallel()
-		checkModel(t, []modelHandler{
-			{name: "blocking", ordered: true, blocks: true, repairs: true},
-			{name: "skipping", ordered: true},
-			{name: "passing", ordered: true, passes: true},
-		}, "repair", "drop repair", "replay", "advance")
-	})
 	t.Run("with spacing", func(t *testing.T) {
 		t.Parallel()
 		checkModel(t, []modelHandler{
@@ -168,7 +160,7 @@ func (r *modelRun) reset(t *rapid.T) {
 	_, err := r.db.Pool.Exec(t.Context(), `
 DELETE FROM delivery; DELETE FROM lane; DELETE FROM outcome; DELETE FROM attempt; DELETE FROM inbox_biz_key;
 DELETE FROM inbox_key; DELETE FROM inbox_message; DELETE FROM latest_state; DELETE FROM quarantine;
-DELETE FROM handler_turn; DELETE FROM repair;
+DELETE FROM handler_turn;
 UPDATE handler SET paused = false WHERE paused`)
 	r.must(t, err)
 	r.must(t, r.snapshots.Refresh(t.Context()))

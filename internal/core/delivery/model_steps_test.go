@@ -83,11 +83,6 @@ func (r *modelRun) step(t *rapid.T) {
 		succeed := func(t *rapid.T) { r.succeed(t) } // single results would rarely have a delivery behind them
 		steps = append(steps, step{r.receiveSpooled, true}, step{succeed, true}, step{r.receive, true})
 	}
-	if r.handlers[0].repairs {
-		succeed := func(t *rapid.T) { r.succeed(t) } // a repair needs an empty lane
-		steps = slices.Insert(steps, 0, step{r.repair, has(r.mayRepair)})
-		steps = append(steps, step{succeed, true})
-	}
 	if r.handlers[0].passes {
 		waits := has(func(d *modelDelivery) bool { return d.is(inbox.Waiting) })
 		steps = slices.Insert(steps, 1, step{r.reject, waits && r.rejects < 2})
@@ -228,8 +223,7 @@ func (r *modelRun) hold(t *rapid.T, c inbox.Claim) {
 		failModel(t, "%s was claimed; in the model it is %s, and paused is %t", d, r.describe(d), d.handler.paused)
 	case c.ClaimSeq <= d.fence:
 		failModel(t, "the fence of %s went from %d to %d", d, d.fence, c.ClaimSeq)
-	case c.RetryCount != d.retries || c.ReplayNo != d.replayNo || (c.OrderingKey != "") != d.inLane(),
-		c.Repair != (d.repair != nil):
+	case c.RetryCount != d.retries || c.ReplayNo != d.replayNo || (c.OrderingKey != "") != d.inLane():
 		failModel(t, "the claim of %s is %+v; in the model it is %s", d, c, r.describe(d))
 	}
 	r.log("  claimed %s", d)
@@ -339,9 +333,6 @@ func (r *modelRun) record(t *rapid.T, claims []*heldClaim) {
 		}
 		counts := r.model.report(c.model, *c.result)
 		status := c.model.delivery.status
-		if c.result.DropsRepair() {
-			status = inbox.Discarded
-		}
 		if recorded[i].Stale == counts || (current && recorded[i].Status != status) {
 			failModel(t, "Record says of result %d, for %s: %+v; in the model, stale is %t and the delivery is %s",
 				i+1, c, recorded[i], !counts, status)

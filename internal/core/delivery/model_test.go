@@ -29,7 +29,6 @@ type modelHandler struct {
 	ordered, blocks, paused     bool // blocks: a parked delivery blocks its lane
 	delayed, latestOnly, passes bool
 	behind                      bool // its messages have waited for long, so that their lanes are spaced
-	repairs                     bool
 	quiet                       bool // they have arrived close together, and nothing has followed
 }
 
@@ -47,16 +46,14 @@ type modelDelivery struct {
 	due               int // for PENDING and FAILED
 	notBefore         int // the end of its delay
 	retries, replayNo int
-	claim             *modelClaim  // while PROCESSING
-	fence             int64        // of the latest claim
-	attempts, stale   int          // rows of the table attempt
-	succeeded         bool         // any of its runs is DONE or was superseded
-	accepted          bool         // the handler has accepted any of its runs
-	byOperator        bool         // an operator has finished its latest finished run
-	requested         bool         // an operator has asked for this run
-	passed            bool         // a later delivery of its lane was accepted
-	repair            *modelRepair // while this run is a repair
-	dropped           modelRepair  // the latest repair that was dropped
+	claim             *modelClaim // while PROCESSING
+	fence             int64       // of the latest claim
+	attempts, stale   int         // rows of the table attempt
+	succeeded         bool        // any of its runs is DONE or was superseded
+	accepted          bool        // the handler has accepted any of its runs
+	byOperator        bool        // an operator has finished its latest finished run
+	requested         bool        // an operator has asked for this run
+	passed            bool        // a later delivery of its lane was accepted
 	modelPassing
 }
 
@@ -66,7 +63,6 @@ type modelClaim struct {
 	reported   bool // its result has been stored, as valid or as stale
 	valid      bool
 	released   bool
-	isRepair   bool
 	overlapped bool // an older state was in flight at the same time
 }
 
@@ -216,7 +212,7 @@ func (m *model) nextClaims(h *modelHandler, free int) []*modelDelivery {
 }
 
 func (m *model) claim(d *modelDelivery, fence int64) *modelClaim {
-	d.status, d.fence, d.claim = inbox.Processing, fence, &modelClaim{delivery: d, isRepair: d.repair != nil}
+	d.status, d.fence, d.claim = inbox.Processing, fence, &modelClaim{delivery: d}
 	return d.claim
 }
 
@@ -225,8 +221,8 @@ func (m *model) claim(d *modelDelivery, fence int64) *modelClaim {
 func (m *model) report(c *modelClaim, r inbox.Result) bool {
 	d := c.delivery
 	switch {
-	case d.claim != c && (r.Verdict == inbox.VerdictRelease || (c.isRepair && r.Verdict != inbox.VerdictDone)):
-		return false // neither leaves a row in the ledgers
+	case d.claim != c && r.Verdict == inbox.VerdictRelease:
+		return false // a release leaves no row in the ledgers
 	case c.reported:
 		m.seen["ignore stale, repeated"]++
 		return c.valid
@@ -248,7 +244,6 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 		d.succeeded = true
 		d.accepted = true
 		d.byOperator = false
-		d.repair = nil
 	case inbox.VerdictRelease:
 		m.seen["release"]++
 		d.status = inbox.Pending
@@ -266,10 +261,6 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 
 // fail applies a failed attempt, and returns retried or parked.
 func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) string {
-	if d.repair != nil {
-		m.dropRepair(d)
-		return "fail a repair"
-	}
 	d.attempts++
 	d.hasFailed, d.failedAgain, r.Uncounted = true, d.hasFailed, r.Uncounted || d.early
 	if r.Verdict == inbox.VerdictPermanent || (d.retries == modelMaxRetries && !r.Uncounted) {
@@ -377,7 +368,7 @@ func (m *model) replay(message *modelMessage, named *modelHandler) bool {
 		} else {
 			m.seen["replay"]++
 		}
-		d.startRun()
+		d.replayNo++
 		d.requested = true
 		m.enqueue(d)
 		m.stepBackUntried(d)

@@ -18,7 +18,7 @@ import (
 
 // concernsRules reports whether the rules of pass_rejected must see a result.
 func (s *Store) concernsRules(r inbox.Result) bool {
-	return retries.Concerns(&r) && !r.DropsRepair() && s.passesRejected(r.Handler)
+	return retries.Concerns(&r) && !dropsRepair(r) && s.passesRejected(r.Handler)
 }
 
 func (s *Store) passesRejected(handler int64) bool {

@@ -77,10 +77,10 @@ func (s *Store) writeResults(ctx context.Context, conn pg.Conn, rec *recording) 
 			inOrder = append(inOrder, r)
 		case r.Verdict == inbox.VerdictDone:
 			done = append(done, r)
+		case dropsRepair(r):
+			dropped = append(dropped, r)
 		case r.Verdict == inbox.VerdictRelease:
 			released = append(released, r)
-		case r.DropsRepair():
-			dropped = append(dropped, r)
 		default:
 			failed = append(failed, r)
 		}
@@ -128,7 +128,7 @@ func (s *Store) writeResults(ctx context.Context, conn pg.Conn, rec *recording) 
 // or ends a probe or a repair. It includes the lanes that the rules of pass_rejected must see.
 func (s *Store) lanesOfResults(results []inbox.Result) (lanes []inbox.Lane) {
 	for _, r := range results {
-		ends := r.Verdict == inbox.VerdictDone || mayPark(r) || r.DropsRepair() || !r.ProbeUntil.IsZero()
+		ends := r.Verdict == inbox.VerdictDone || mayPark(r) || dropsRepair(r) || !r.ProbeUntil.IsZero()
 		if r.OrderingKey != "" && (ends || s.concernsRules(r)) {
 			lanes = append(lanes, r.Lane())
 		}

@@ -49,7 +49,7 @@ func lostArgs(owner string, results []inbox.Result) pgx.StrictNamedArgs {
 // recordStale runs recordLost after the commit. It adds the statuses of the results that an earlier commit recorded.
 func recordStale(ctx context.Context, conn pg.Conn, rec *recording) error {
 	lost := filter(rec.results, func(r inbox.Result) bool {
-		leavesNoRow := r.Verdict == inbox.VerdictRelease || r.DropsRepair()
+		leavesNoRow := r.Verdict == inbox.VerdictRelease || dropsRepair(r)
 		return rec.statuses[r.DeliveryID] == "" && !leavesNoRow
 	})
 	if len(lost) == 0 {

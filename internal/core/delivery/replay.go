@@ -18,7 +18,6 @@ type Replay struct {
 	Selection *Selection // nil unless the targets were selected in an earlier transaction
 
 	automatic bool // no operator has asked for it, so a newer state may supersede it
-	isRepair  bool
 }
 
 // Target is a delivery that a replay is to create.
@@ -87,9 +86,9 @@ const isAsSelected = `
         AND NOT EXISTS (SELECT FROM erased_message AS e WHERE e.id = t.id OFFSET 0)`
 
 // insertReplay continues the numbering of the handler's latest outcome, or of the outcome that says that the message
-// reached no handler. A handler that never had the message has neither. A repair may have used a higher number without
-// an outcome, and a receiver would skip that number's id. A message that the statement sees can't be removed, because
-// the transaction has locked its partition.
+// reached no handler. A handler that never had the message has neither. A repair of 0.5.0 may have used a higher number
+// without an outcome, and a receiver would skip that number's id. A message that the statement sees can't be removed,
+// because the transaction has locked its partition.
 const insertReplay = `
 WITH target AS (
     SELECT *
@@ -98,8 +97,8 @@ WITH target AS (
          AS t (id, handler_id, replay_no, source_id, received_at, ordering_key)
 ), ended AS (
     SELECT t.id, t.handler_id, t.source_id, t.received_at, greatest(o.claim_seq, p.claim_seq, 0) AS claim_seq,
-           CASE WHEN @is_repair::boolean THEN 0 ELSE h.max_retry_count END AS max_retry_count,
-           greatest(o.replay_no, p.replay_no, 0) AS replay_no, nullif(t.ordering_key, '') AS ordering_key,
+           h.max_retry_count, greatest(o.replay_no, p.replay_no, 0) AS replay_no,
+           nullif(t.ordering_key, '') AS ordering_key,
            CASE WHEN @by_filter::boolean THEN o.result <> 'UNROUTED' ELSE NOT @automatic::boolean END AS requested,
            CASE WHEN h.tenant_rate > 0 THEN coalesce(m.tenant, '') END AS tenant
     FROM target AS t
@@ -120,16 +119,12 @@ WITH target AS (
       AND NOT EXISTS (SELECT FROM delivery AS d WHERE (d.id, d.handler_id) = (t.id, t.handler_id) OFFSET 0)
 ), created AS (
     INSERT INTO delivery (id, handler_id, source_id, received_at, next_retry_time, claim_seq, max_retry_count,
-                          replay_no, status, ordering_key, requested, tenant, replayed_at, repair)
+                          replay_no, status, ordering_key, requested, tenant, replayed_at)
     SELECT id, handler_id, source_id, received_at, CASE WHEN ordering_key IS NULL THEN now() ELSE 'infinity' END,
            claim_seq, max_retry_count, replay_no + 1,
-           CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key, requested, tenant, now(),
-           nullif(@is_repair, false)
+           CASE WHEN ordering_key IS NULL THEN 'PENDING' ELSE 'WAITING' END, ordering_key, requested, tenant, now()
     FROM ended
     RETURNING *
-), repairs AS (
-    INSERT INTO repair (id, handler_id, replay_no, source_id, received_at, claim_seq)
-    SELECT id, handler_id, replay_no, source_id, received_at, claim_seq FROM created WHERE repair
 ), audited AS (
     INSERT INTO audit (actor, token_id, action, object, source_id, handler_id, message, job_id, reason, note, after)
     SELECT @actor, @token, @action, id || '.' || handler_id, source_id, handler_id, id, @job::bigint, @reason, @note,
@@ -154,7 +149,6 @@ func (r *Replay) insert(ctx context.Context, tx pgx.Tx) ([]Changed, error) {
 		"first": messages.First, "last": messages.Last, "since": messages.First.Add(-pg.LedgerSlack),
 		"selected": r.Selection != nil, "selected_at": selection.At, "result": string(selection.Result),
 		"by_filter": selection.ByFilter, "never_had": inbox.NeverHad, "automatic": r.automatic,
-		"is_repair": r.isRepair,
 	}))
 	return pgx.CollectRows(rows, pgx.RowToStructByPos[Changed])
 }

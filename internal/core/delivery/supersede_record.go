@@ -13,7 +13,7 @@ import (
 // mayBeState reports whether the rules of latest_only must see a result.
 func (s *Store) mayBeState(r inbox.Result) bool {
 	h := s.Snapshot().Handler(r.Handler)
-	return h != nil && h.LatestOnly && !r.DropsRepair()
+	return h != nil && h.LatestOnly && !dropsRepair(r)
 }
 
 // readClaimedStates reads the deliveries whose claims are current. Those columns don't change during a claim.

@@ -25,6 +25,13 @@ CROSS JOIN LATERAL (
 
 // QueryMessages reads columns of the claimed messages. There must be at least one claim.
 func QueryMessages(ctx context.Context, conn Conn, columns string, claims []inbox.Claim) (pgx.Rows, error) {
+	return QueryMessagesWith(ctx, conn, columns, pgx.StrictNamedArgs{}, claims)
+}
+
+// QueryMessagesWith is like QueryMessages, for columns that have arguments. It adds its own arguments to args.
+func QueryMessagesWith(
+	ctx context.Context, conn Conn, columns string, args pgx.StrictNamedArgs, claims []inbox.Claim,
+) (pgx.Rows, error) {
 	ids := make([]int64, len(claims))
 	received := make([]time.Time, len(claims))
 	for i, c := range claims {
@@ -35,6 +42,7 @@ func QueryMessages(ctx context.Context, conn Conn, columns string, claims []inbo
 	last := slices.MaxFunc(received, time.Time.Compare).UTC()
 	from := first.Format(time.DateOnly)
 	to := last.AddDate(0, 0, 1).Format(time.DateOnly)
-	args := pgx.StrictNamedArgs{"ids": ids, "received": received}
+	args["ids"] = ids
+	args["received"] = received
 	return QueryKept(ctx, conn, fmt.Sprintf(readMessages, columns, from, to), args)
 }

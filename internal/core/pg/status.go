@@ -10,6 +10,6 @@ const ShownStatus = `CASE WHEN status IN ('WAITING', 'PENDING') AND first_failed
                                AND type_hash IS NOT NULL AND ordering_key IS NOT NULL
                           THEN 'FAILED' ELSE status END`
 
-// WasExcused is true of a delivery whose failed attempts were all excused; see inbox.Result. An earlier release
-// doesn't clear the column when it records a failure.
+// WasExcused is true of a delivery whose failed attempts were all excused; see inbox.Result. Earlier releases
+// have left the column set in rows with a later failure.
 const WasExcused = `(excused IS TRUE AND first_failed_at IS NULL)`

@@ -21,7 +21,7 @@ type busyApp struct {
 	quota             int // for each period; further requests get beyond
 	period            time.Duration
 	beyond            int
-	instances, bytes  int
+	instances         int
 }
 
 // backlogRun has what the app has seen so far.
@@ -72,7 +72,7 @@ func (b *backlogRun) slots(s *sender) int {
 func (b *backlogRun) fill(s *sender) {
 	for !b.paused && s.inFlight < b.slots(s) {
 		s.inFlight++
-		request := s.rise.Send(&b.settings, b.app.bytes, b.time())
+		request := s.rise.Send(&b.settings, b.time())
 		result := b.answer()
 		b.after(result.Duration, func() {
 			b.count(result)

@@ -214,7 +214,7 @@ func (in *instance) send(l *lane) {
 	l.sending = true
 	l.version++
 	in.inFlight++
-	request := in.rise.Send(&in.settings, 0, in.time())
+	request := in.rise.Send(&in.settings, in.time())
 	in.call(in.messages[a.ID], func(r inbox.Result) {
 		a.Ended = in.time()
 		r.Message = a.ID

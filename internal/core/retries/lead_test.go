@@ -127,7 +127,7 @@ func TestWhichFailuresAreExcused(t *testing.T) {
 			result.Claim = test.claim
 			result.AskedFor = test.asks
 			rise, now := &b.senders[0].rise, b.runFor(time.Second+test.after).time()
-			rise.Observe(&b.settings, rise.Send(&b.settings, 0, now), result, now)
+			rise.Observe(&b.settings, rise.Send(&b.settings, now), result, now)
 			if result.Excused != (test.want && maxConcurrency > 0) {
 				t.Errorf("%s, with a maximum of %d: Excused = %t", name, maxConcurrency, result.Excused)
 			}
@@ -146,7 +146,7 @@ func TestRepeatedFailuresAreNoQuota(t *testing.T) {
 		for range 20 {
 			result := failure(500)
 			result.Claim = claim
-			rise.Observe(&b.settings, rise.Send(&b.settings, 0, now), result, now)
+			rise.Observe(&b.settings, rise.Send(&b.settings, now), result, now)
 		}
 		if got := rise.Pause(failure(500), now); (got > 0) != pauses {
 			t.Errorf("after failures of %+v, a slot pauses for %s", claim, got)
@@ -161,7 +161,7 @@ func TestTheLastOfAQuota(t *testing.T) {
 	b := startBacklog(busyApp{}, 64, 1).runFor(30 * time.Second)
 	rise := &b.senders[0].rise
 	for range breakerFailures {
-		rise.Observe(&b.settings, rise.Send(&b.settings, 0, b.time()), failure(503), b.time())
+		rise.Observe(&b.settings, rise.Send(&b.settings, b.time()), failure(503), b.time())
 	}
 	b.paused = true
 	if rise.Pause(failure(503), b.runFor(time.Second).time()) == 0 {

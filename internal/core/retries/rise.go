@@ -11,10 +11,6 @@ import (
 )
 
 const (
-	// maxBytes is the size of the bodies in flight from which added slots are taken back. With a higher number, each
-	// handler could take more of the instance's memory. With a lower one, large bodies would get fewer added slots.
-	maxBytes = 64 << 20
-
 	// waitAfterTrouble is the time from the end of failures to the next baseline. With a shorter time, an app that is
 	// still starting would be measured, and would get more requests. With a longer one, its backlog would wait longer.
 	waitAfterTrouble = 10 * time.Second
@@ -57,7 +53,6 @@ type Rise struct {
 	ceiling ceiling
 
 	inFlight  []Request // oldest first
-	bytes     int       // the size of their bodies
 	fullAt    time.Time // when all slots were last in use
 	changedAt time.Time // when the handler was last changed
 }
@@ -73,7 +68,6 @@ type ceiling struct {
 type Request struct {
 	sentAt      time.Time
 	slots       int  // how many slots there were then
-	bytes       int  // the size of its body
 	inAddedSlot bool // the concurrency alone wouldn't have had room for it
 }
 
@@ -103,25 +97,15 @@ func (r *Rise) maxSlots(h *inbox.Handler, now time.Time) int {
 	return h.MaxConcurrency
 }
 
-// Send notes a request with a body of that size. The caller must pass it to Observe.
-func (r *Rise) Send(h *inbox.Handler, bytes int, now time.Time) Request {
-	request := Request{sentAt: now, slots: r.Slots(h, now), bytes: bytes, inAddedSlot: len(r.inFlight) >= h.Concurrency}
+// Send notes a request. The caller must pass it to Observe.
+func (r *Rise) Send(h *inbox.Handler, now time.Time) Request {
+	request := Request{sentAt: now, slots: r.Slots(h, now), inAddedSlot: len(r.inFlight) >= h.Concurrency}
 	r.inFlight = append(r.inFlight, request)
-	r.bytes += bytes
 	if request.inAddedSlot {
 		r.lead.addedSlotUsedAt = now
 	}
-	full := len(r.inFlight) >= request.slots
-	if full {
+	if len(r.inFlight) >= request.slots {
 		r.fullAt = now
-	}
-	switch {
-	case r.bytes >= maxBytes: // with bodies of 4 MiB, 16 slots remain
-		slotsThatFit := maxBytes / (r.bytes / len(r.inFlight))
-		r.ramp.slots = min(r.ramp.slots, slotsThatFit)
-		r.ramp.target = 0
-		r.ramp.obstacle = tally.LargeBodies
-	case full:
 		r.ramp.step(request.slots, now)
 	}
 	return request
@@ -158,7 +142,6 @@ func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, 
 func (r *Rise) removeInFlight(request Request) {
 	at := slices.Index(r.inFlight, request)
 	r.inFlight = slices.Delete(r.inFlight, at, at+1)
-	r.bytes -= request.bytes
 }
 
 // signOfQuota returns why the app's quota seems to be used up, or "" if it doesn't.

@@ -70,7 +70,6 @@ func TestReportSaysWhySlotsStayLow(t *testing.T) {
 		"answers 500":     {busyApp{connections: 14, beyond: 500}, tally.Failures},
 		"rejects half":    {busyApp{rejected: 0.5}, tally.Failures},
 		"answers of 12 s": {busyApp{takes: 12 * time.Second}, tally.SlowRequest},
-		"large bodies":    {busyApp{bytes: 4 << 20}, tally.LargeBodies},
 	} {
 		b := startBacklog(test.app, 64, 1).runFor(50 * time.Second)
 		s := b.senders[0]
@@ -187,18 +186,6 @@ func TestRisenSlotsFall(t *testing.T) {
 		test.change(b)
 		if got := []int{before, b.runFor(test.within).slots(b.senders[0])}; !slices.Equal(got, []int{64, 10}) {
 			t.Errorf("%s: the slots were %v", name, got)
-		}
-	}
-}
-
-func TestLargeBodiesGetFewSlots(t *testing.T) {
-	t.Parallel()
-	for _, smallFor := range []time.Duration{0, 20 * time.Second} {
-		b := startBacklog(busyApp{}, 64, 1).runFor(smallFor)
-		b.app.bytes = 4 << 20
-		b.runFor(time.Second).mostOpen = 0
-		if b.runFor(2*time.Minute).mostOpen != 16 {
-			t.Errorf("after small bodies for %s, %d of 4 MiB are in flight, want 16", smallFor, b.mostOpen)
 		}
 	}
 }

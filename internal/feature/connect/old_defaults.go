@@ -28,8 +28,8 @@ type difference struct {
 	inSheet bool // setting is a key of the source's sheet settings
 }
 
-// key is what an acceptance is stored under. Release 0.4.7 has a finding of that kind for each setting, so both
-// releases see each other's decisions.
+// key is what an acceptance is stored under. Release 0.4.7 had a finding of that kind for each setting, and
+// the acceptances that it has stored stay valid.
 func (d difference) key() string { return "no_" + d.setting }
 
 // labels has the console's label for each setting. The others are names that an operator types.

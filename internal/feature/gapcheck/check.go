@@ -123,7 +123,7 @@ func (c *check) openList() error {
 	if err != nil {
 		return err
 	}
-	// The API refuses such a change, but a new sheet or an instance of an earlier release can make it.
+	// The API refuses such a change, but a new sheet can make it.
 	if target := inbox.APIKeyTarget(s.Provider, c.list.Host()); target != s.APIKeyFor {
 		return fmt.Errorf("the API key was entered for %s, so it isn't sent to %s; enter it again", s.APIKeyFor, target)
 	}

@@ -221,8 +221,8 @@ func (v *Verdict) decide(state inbox.HealthState, cause Cause, r Refused, troubl
 
 func isMany(t *tally.Tally) bool { return t.Total >= fewestOfMany && !t.ManySince.IsZero() }
 
-// refused returns one of a source's tallies. Counts reach the database later than the quarantine does, and instances
-// of earlier releases report none. So the quarantine stands in if it has a newer refusal than all tallies.
+// refused returns one of a source's tallies. Counts reach the database later than the quarantine does. So the
+// quarantine stands in if it has a newer refusal than all tallies.
 func refused(s *inbox.SourceStats, kind tally.Kind) Refused {
 	a := &s.Answers
 	r := Refused{Kind: kind, Tally: *a.Of(kind)}

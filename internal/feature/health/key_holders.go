@@ -16,7 +16,6 @@ const keyPollEvery = 250 * time.Millisecond
 // KeyHolders groups the names of the running instances by whether an encryption key is their first.
 type KeyHolders struct {
 	With, Without []string
-	Unknown       []string // their release reports no keys
 }
 
 // KeyHolders returns which running instances encrypt with the key of this fingerprint. One that has the key in a later
@@ -53,15 +52,11 @@ func (db *DB) KeyHolders(ctx context.Context, fingerprint string, awaitFirst boo
 // groupByKey also reports whether an instance without the key has reported after the time since.
 func groupByKey(running []tally.Instance, fingerprint string, since time.Time) (h KeyHolders, isLackRenewed bool) {
 	for _, in := range running {
-		switch {
-		case slices.Index(in.Keys, fingerprint) == 0:
+		if slices.Index(in.Keys, fingerprint) == 0 {
 			h.With = append(h.With, in.Name)
 			continue
-		case in.Keys == nil:
-			h.Unknown = append(h.Unknown, in.Name)
-		default:
-			h.Without = append(h.Without, in.Name)
 		}
+		h.Without = append(h.Without, in.Name)
 		isLackRenewed = isLackRenewed || in.At.After(since)
 	}
 	return h, isLackRenewed

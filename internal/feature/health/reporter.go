@@ -38,6 +38,7 @@ type Reporter struct {
 	Clock   func() time.Time // agrees with the database's clock
 	Name    string
 	Roles   []string
+	Schema  int64               // see tally.Instance
 	Many    float64             // the share of a source's requests from which those that it hasn't taken are many
 	Ready   func() bool         // see tally.Instance
 	Faults  func() tally.Faults // called for each report
@@ -172,7 +173,7 @@ func (r *Reporter) describe() tally.Instance {
 	defer r.mu.Unlock()
 
 	if r.self.Name == "" {
-		r.self = tally.Instance{Name: r.Name, Roles: r.Roles, StartedAt: now, SheetKeys: true}
+		r.self = tally.Instance{Name: r.Name, Roles: r.Roles, StartedAt: now, Schema: r.Schema, SheetKeys: true}
 	}
 	if known := &r.self.Faults; known.Version != 0 &&
 		!(slices.Equal(known.Sources, faults.Sources) && slices.Equal(known.Handlers, faults.Handlers)) {

@@ -40,7 +40,8 @@ func (m *Mover) Prepare(ctx context.Context, loaded *inbox.Snapshot) *inbox.Snap
 	return m.withPauses(loaded)
 }
 
-// Task returns the task that calls Finish. Every instance runs it, because the leader may be an older release.
+// Task returns the task that calls Finish. Every instance runs it, because Prepare has paused handlers in that
+// instance's own snapshot.
 func (m *Mover) Task() periodic.Task {
 	return periodic.Task{Name: "lane_move", Every: time.Second, Timeout: taskLimit, Do: m.Finish}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/internal/core/neweststate"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
@@ -22,15 +21,10 @@ const (
 SELECT ` + suspectColumns + ` FROM order_break WHERE handler_id = @handler AND ` + inSources + `
 ORDER BY broken_at DESC NULLS LAST, examined_at NULLS FIRST, id DESC LIMIT @most`
 
-	// readStaleOfHandler also has the provider's swaps, which are no suspects.
+	// readStaleOfHandler has the provider's swaps, which are no suspects.
 	readStaleOfHandler = `
 SELECT id, source_id, received_at FROM stale_key WHERE handler_id = @handler AND ` + inSources + `
 ORDER BY noted_at DESC LIMIT @most`
-
-	readHarmfulOfHandler = `
-SELECT ` + repairColumns + ` FROM repair AS p
-WHERE handler_id = @handler AND broken_at IS NOT NULL AND ` + inSources + `
-ORDER BY broken_at DESC LIMIT @most`
 
 	maxExamined = 10_000 // for one repair
 )
@@ -73,7 +67,7 @@ type Request struct {
 	Within  *inbox.Reach
 	Repeats func(source int64) Repeats
 
-	Types []string // globs of the facts to send too
+	Types []string // globs of the facts and of the swapped states to send too
 }
 
 // Advice is what a repair sends, and what it leaves out.
@@ -89,7 +83,7 @@ type Advice struct {
 // Withheld has the overwritten messages of one type that a repair leaves out for one reason.
 type Withheld struct {
 	Type     string
-	Reason   neweststate.Reason
+	Reason   Reason
 	Messages []int64 // sorted
 }
 
@@ -118,11 +112,11 @@ type chooser struct {
 
 type omission struct {
 	messageType string
-	reason      neweststate.Reason
+	reason      Reason
 }
 
 func (c *chooser) chooseAll(ctx context.Context, sheets *Sheets) error {
-	if err := c.addAfterRepairs(ctx); err != nil || c.isFull {
+	if err := c.withholdMetByRepairs(ctx); err != nil {
 		return err
 	}
 
@@ -135,20 +129,20 @@ func (c *chooser) chooseAll(ctx context.Context, sheets *Sheets) error {
 		if err := examine(ctx, c.conn, sheets, page); err != nil {
 			return err
 		}
-		if err := c.addAll(ctx, page); err != nil || c.isFull {
+		if err := c.addAll(ctx, page, c.choose); err != nil || c.isFull {
 			return err
 		}
 	}
 
 	rows, _ := c.conn.Query(ctx, readStaleOfHandler, pg.Planned, c.args())
 	stale, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*suspect, error) {
-		s := &suspect{state: broken}
+		s := &suspect{Handler: c.Handler}
 		return s, row.Scan(&s.Message, &s.Source, &s.ReceivedAt)
 	})
 	if err != nil {
 		return err
 	}
-	return c.addAll(ctx, stale)
+	return c.addAll(ctx, stale, c.chooseSwapped)
 }
 
 func (c *chooser) args() pgx.StrictNamedArgs {
@@ -158,25 +152,11 @@ func (c *chooser) args() pgx.StrictNamedArgs {
 }
 
 // addAll adds the messages of the suspects, until those of one don't fit.
-func (c *chooser) addAll(ctx context.Context, suspects []*suspect) error {
+func (c *chooser) addAll(
+	ctx context.Context, suspects []*suspect, choose func(context.Context, *suspect) ([]int64, error),
+) error {
 	for _, s := range suspects {
-		resend, err := c.choose(ctx, s)
-		if err != nil || !c.add(resend) {
-			return err
-		}
-	}
-	return nil
-}
-
-// addAfterRepairs adds the messages that automatic repairs may have overwritten, until those of one don't fit.
-func (c *chooser) addAfterRepairs(ctx context.Context) error {
-	harmful, err := readRepairs(ctx, c.conn, readHarmfulOfHandler, c.args())
-	if err != nil {
-		return err
-	}
-
-	for _, p := range harmful {
-		resend, err := c.chooseAfterRepair(ctx, p)
+		resend, err := choose(ctx, s)
 		if err != nil || !c.add(resend) {
 			return err
 		}
@@ -194,7 +174,7 @@ func (c *chooser) add(resend []int64) (fits bool) {
 // choose returns the messages to send for one suspect, in their order, and notes those that it leaves out.
 func (c *chooser) choose(ctx context.Context, s *suspect) ([]int64, error) {
 	repeats := c.Repeats(s.Source)
-	if repeats.All || s.state == inOrder {
+	if repeats.All || s.verdict == inOrder {
 		return s.resend, nil
 	}
 
@@ -208,77 +188,78 @@ func (c *chooser) choose(ctx context.Context, s *suspect) ([]int64, error) {
 		return named, nil
 	}
 
-	key := neweststate.Key{Handler: c.Handler, Message: s.Message, ReceivedAt: s.ReceivedAt}
-	facts, err := neweststate.Read(ctx, c.conn, repeats.States, key, named...)
-	if err != nil {
-		return nil, err
-	}
-	return c.withStates(named, neweststate.DecideAll(facts, neweststate.Request{ByOperator: true, Again: named})), nil
+	decisions, err := c.decide(ctx, s, named)
+	return c.withStates(named, decisions), err
 }
 
-// chooseAfterRepair is choose for a break that a repair has caused.
-func (c *chooser) chooseAfterRepair(ctx context.Context, p endedRepair) ([]int64, error) {
-	repeats := c.Repeats(p.Source)
-	harm, err := p.review(ctx, c.conn, repeats.States)
+// chooseSwapped is choose for a key that the provider has swapped. Stripe swaps many checkouts, and the repair of one
+// retry must not repeat those of a week. So the operator must name the type of one of the key's overwritten states.
+func (c *chooser) chooseSwapped(ctx context.Context, s *suspect) ([]int64, error) {
+	if c.Repeats(s.Source).States == nil {
+		return nil, nil
+	}
+
+	decisions, err := c.decide(ctx, s, nil)
+	isNamed := slices.ContainsFunc(decisions, func(d decision) bool { return c.names(d.state.Type) })
+	for i, d := range decisions {
+		if !isNamed && d.obstacle == "" {
+			decisions[i].obstacle = swapped
+		}
+	}
+	return c.withStates(nil, decisions), err
+}
+
+func (c *chooser) decide(ctx context.Context, s *suspect, again []int64) ([]decision, error) {
+	h, err := readHistory(ctx, c.conn, c.Repeats(s.Source).States, s.key())
 	if err != nil {
 		return nil, err
 	}
+	return readDecisions(ctx, c.conn, h, again)
+}
 
-	var named []int64
-	for _, e := range harm.Overwritten {
-		if c.takesFact(repeats, e.Message, e.Type, e.IsErased) {
-			named = append(named, e.Message)
-		}
-	}
-	slices.Sort(named)
-
-	if len(named) > 0 {
-		if harm, err = p.review(ctx, c.conn, repeats.States, named...); err != nil {
-			return nil, err
-		}
-	}
-	return c.withStates(named, harm.Decisions), nil
+func (c *chooser) names(messageType string) bool {
+	return slices.ContainsFunc(c.Types, func(glob string) bool { return inbox.Match(glob, messageType) })
 }
 
 // takesFact reports whether an overwritten message is a fact that the operator has named. It notes the other facts as
-// withheld. Only neweststate decides about a state, whatever the operator names.
+// withheld. Only states_withhold.go decides about a state, whatever the operator names.
 func (c *chooser) takesFact(repeats Repeats, message int64, messageType string, isErased bool) bool {
 	switch {
 	case isErased:
-		c.withheld[message] = omission{messageType, neweststate.Erased}
+		c.withheld[message] = omission{messageType, erased}
 	case !repeats.IsFact(messageType):
-	case slices.ContainsFunc(c.Types, func(glob string) bool { return inbox.Match(glob, messageType) }):
+	case c.names(messageType):
 		return true
 	default:
-		c.withheld[message] = omission{messageType, neweststate.Fact}
+		c.withheld[message] = omission{messageType, fact}
 	}
 	return false
 }
 
 // withStates returns the named facts and the states that may be sent, in their order. A fact that is older than a
 // state overwrites it again, so it goes only together with that state.
-func (c *chooser) withStates(named []int64, decisions []neweststate.Decision) []int64 {
+func (c *chooser) withStates(named []int64, decisions []decision) []int64 {
 	var older, states, withheld []int64
 	for _, d := range decisions {
-		isSent := d.Reason == neweststate.Send
+		isSent := d.obstacle == ""
 		if isSent {
-			states = append(states, d.State.Message)
+			states = append(states, d.state.Message)
 		} else {
-			c.withheld[d.State.Message] = omission{d.State.Type, d.Reason}
+			c.withheld[d.state.Message] = omission{d.state.Type, d.obstacle}
 		}
 
-		for _, e := range d.Late {
+		for _, e := range d.late {
 			switch {
 			case !slices.Contains(named, e.Message):
 			case isSent:
 				older = append(older, e.Message)
 			default:
 				withheld = append(withheld, e.Message)
-				c.withheld[e.Message] = omission{e.Type, d.Reason}
+				c.withheld[e.Message] = omission{e.Type, d.obstacle}
 			}
 		}
 	}
-	slices.Sort(states) // they report one change
+	slices.Sort(states) // they have one status
 
 	var before, after []int64
 	for _, message := range named {

@@ -14,7 +14,7 @@ import (
 const (
 	actionDismiss inbox.Action = "handler.dismiss_order"
 
-	// dismissBreaks also ends the note on the provider's swaps, but no repair that is still coming.
+	// dismissBreaks also ends the note on the provider's swaps.
 	dismissBreaks = `
 WITH breaks AS (
     DELETE FROM order_break
@@ -26,11 +26,10 @@ WITH breaks AS (
     RETURNING id
 ), keys AS (
     DELETE FROM stale_key
-    WHERE handler_id = @handler AND given_up AND noted_at <= coalesce(@until, now()) AND ` + inSources + `
-    RETURNING by_provider
+    WHERE handler_id = @handler AND by_provider AND noted_at <= coalesce(@until, now()) AND ` + inSources + `
+    RETURNING id
 )
-SELECT (SELECT count(*) FROM breaks) + (SELECT count(DISTINCT id) FROM repairs)
-       + (SELECT count(*) FROM keys WHERE by_provider)`
+SELECT (SELECT count(*) FROM breaks) + (SELECT count(DISTINCT id) FROM repairs) + (SELECT count(*) FROM keys)`
 )
 
 // Dismiss stops reporting a handler's breaks that were found up to a time, or up to now if it is zero. It returns their

@@ -8,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/internal/core/neweststate"
 	"github.com/inboxd/inboxd/internal/core/pg"
 )
 
@@ -64,20 +63,19 @@ type suspect struct {
 	ReceivedAt, NotedAt           time.Time
 	IsNew, IsReported, HasExpired bool
 
-	latest []acceptance // see toResend
-	state  state
-	resend []int64 // set if the order is broken; it may begin with unlisted
+	latest  []acceptance // see toResend
+	verdict verdict
+	resend  []int64 // set if the order is broken; it may begin with unlisted
 
-	withheld neweststate.Decision // about an overwritten state that an operator's repair doesn't send; may be zero
+	withheld decision // about an overwritten state that an operator's repair doesn't send; may be zero
 }
 
-// state is the result of an examination.
-type state int
+// verdict is the result of an examination.
+type verdict int
 
 const (
-	inOrder state = iota
-	// All the messages that restore the order are on their way, as in a replay of a whole history. Or the
-	// automatic repair may still come.
+	inOrder verdict = iota
+	// All the messages that restore the order are on their way, as in a replay of a whole history.
 	repairPending
 	broken
 )
@@ -106,10 +104,10 @@ func examineAll(ctx context.Context, conn pg.Conn, sheets *Sheets) (unfinished b
 }
 
 func (s *suspect) changed() bool {
-	return s.IsNew || s.state == inOrder || (s.state == broken && !s.IsReported)
+	return s.IsNew || s.verdict == inOrder || (s.verdict == broken && !s.IsReported)
 }
 
-// examine sets the state of each suspect, and stores it. It forgets those that are in order.
+// examine sets the verdict of each suspect, and stores it. It forgets those that are in order.
 func examine(ctx context.Context, conn pg.Conn, sheets *Sheets, page []*suspect) error {
 	if len(page) == 0 {
 		return nil
@@ -119,17 +117,7 @@ func examine(ctx context.Context, conn pg.Conn, sheets *Sheets, page []*suspect)
 	}
 	for _, s := range page {
 		s.judge()
-		if s.state != broken {
-			continue
-		}
-		// Fewer messages may be needed, or none, depending on their objects. Only their bodies tell those.
-		if err := addOwnKeys(ctx, conn, sheets.OwnKey(s.Source), s.latest); err != nil {
-			return err
-		}
-		s.latest = withoutHarmful(s.latest)
-		s.judge()
-
-		if err := s.judgeByStates(ctx, conn, sheets.states(s.Source)); err != nil {
+		if err := s.judgeByBodies(ctx, conn, sheets); err != nil {
 			return err
 		}
 	}
@@ -141,21 +129,39 @@ func examine(ctx context.Context, conn pg.Conn, sheets *Sheets, page []*suspect)
 	})
 }
 
-// judge sets the state. A break that has been reported stays so until the handler has accepted its repair.
+// judge sets the verdict. A break that has been reported stays so until the handler has accepted its repair.
 func (s *suspect) judge() {
 	resend := toResend(s.Message, s.latest)
 	isMissing := func(a acceptance) bool { return !a.IsComing && slices.Contains(resend, a.Message) }
 	switch {
 	case resend == nil || s.HasExpired:
-		s.state = inOrder
+		s.verdict = inOrder
 		s.resend = nil
 	case s.IsReported || slices.ContainsFunc(s.latest, isMissing):
-		s.state = broken
+		s.verdict = broken
 		s.resend = s.safeToResend(resend)
 	default:
-		s.state = repairPending
+		s.verdict = repairPending
 		s.resend = nil
 	}
+}
+
+// judgeByBodies corrects the verdict by the objects of the messages, which only their bodies tell. A broken order may
+// need fewer messages, or none. A fetched message may be older than a state of its own second.
+func (s *suspect) judgeByBodies(ctx context.Context, conn pg.Conn, sheets *Sheets) error {
+	isFetched := len(s.latest) > 0 && s.latest[0].isFetched()
+	if s.verdict != broken && !isFetched {
+		return nil
+	}
+
+	if s.verdict == broken {
+		if err := addOwnKeys(ctx, conn, sheets.OwnKey(s.Source), s.latest); err != nil {
+			return err
+		}
+		s.latest = withoutHarmful(s.latest)
+		s.judge()
+	}
+	return s.judgeByStates(ctx, conn, sheets.states(s.Source))
 }
 
 // safeToResend returns resend, unless it has messages before a gap. Those would overwrite the states of the messages in
@@ -172,7 +178,7 @@ func (s *suspect) safeToResend(resend []int64) []int64 {
 
 func (s *suspect) store(batch *pgx.Batch) {
 	args := pgx.StrictNamedArgs{"id": s.Message, "handler": s.Handler, "noted_at": s.NotedAt}
-	switch s.state {
+	switch s.verdict {
 	case inOrder:
 		batch.Queue(dropSuspect, args)
 	case repairPending:
@@ -180,8 +186,8 @@ func (s *suspect) store(batch *pgx.Batch) {
 	case broken:
 		args["resend"] = s.resend
 		args["replayed"] = s.latest[0].IsRepeat
-		args["withheld_state"] = s.withheld.State.Message
-		args["withheld_reason"] = string(s.withheld.Reason)
+		args["withheld_state"] = s.withheld.state.Message
+		args["withheld_reason"] = string(s.withheld.obstacle)
 		batch.Queue(reportSuspect, args)
 	}
 }

@@ -2,58 +2,45 @@ package orderbreak
 
 import (
 	"context"
+	"slices"
 
-	"github.com/jackc/pgx/v5"
-
-	"github.com/inboxd/inboxd/internal/core/neweststate"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/providers"
 )
 
-const readRepairIsComing = `
-SELECT @noted_at > now() - @patience::interval AND EXISTS (
-    SELECT FROM outcome AS o JOIN stale_key AS k USING (handler_id, source_id, ordering_key)
-    WHERE (o.id, o.handler_id, o.finished_at) = (@id, @handler, @noted_at) AND NOT k.given_up)`
-
-// judgeByStates corrects the state of a broken suspect whose sheet lists types that carry only a state. The newest
-// state restores its order, without the messages between them.
-func (s *suspect) judgeByStates(ctx context.Context, conn pg.Conn, states *providers.States) error {
-	if states == nil || s.state != broken {
+// judgeByStates corrects the verdict on a suspect whose sheet lists states. Its order is broken while it has
+// overwritten a current state. Those states restore its order, without the messages between them.
+func (s *suspect) judgeByStates(ctx context.Context, conn pg.Conn, sheet *providers.States) error {
+	if sheet == nil || s.verdict == repairPending || s.HasExpired {
 		return nil
 	}
 
-	key := neweststate.Key{Handler: s.Handler, Message: s.Message, ReceivedAt: s.ReceivedAt}
-	facts, err := neweststate.Read(ctx, conn, states, key)
+	h, err := readHistory(ctx, conn, sheet, s.key())
 	if err != nil {
 		return err
 	}
-	if facts.IsRestored(s.Message, s.resend) {
-		s.state = inOrder
+	caused := slices.DeleteFunc(h.overwrites(nil), func(o overwrite) bool { return !o.isCausedBy(s.Message) })
+	if len(caused) == 0 && (s.verdict == inOrder || h.isRestored(s.Message, s.resend)) {
+		s.verdict = inOrder
 		s.resend = nil
 		return nil
 	}
 
-	s.withheld = firstWithheld(neweststate.DecideAll(facts, neweststate.Request{ByOperator: true}))
-	if s.IsReported {
-		return nil
+	s.verdict = broken
+	for _, o := range caused {
+		if !slices.Contains(s.resend, o.state.Message) {
+			s.resend = append(s.resend, o.state.Message)
+		}
 	}
 
-	var isComing bool
-	err = conn.QueryRow(ctx, readRepairIsComing, pg.Planned, pgx.StrictNamedArgs{
-		"id": s.Message, "handler": s.Handler, "noted_at": s.NotedAt, "patience": patience,
-	}).Scan(&isComing)
-	if isComing {
-		s.state = repairPending
+	decisions, err := readDecisions(ctx, conn, h, nil)
+	for _, d := range decisions {
+		if d.obstacle != "" && !d.obstacle.isTemporary() {
+			s.withheld = d
+			break
+		}
 	}
 	return err
 }
 
-// firstWithheld returns the first decision that waiting won't change to a repair, or a zero one.
-func firstWithheld(decisions []neweststate.Decision) neweststate.Decision {
-	for _, d := range decisions {
-		if d.Reason != neweststate.Send && !d.Reason.IsTemporary() {
-			return d
-		}
-	}
-	return neweststate.Decision{}
-}
+func (s *suspect) key() keyRef { return keyRef{s.Handler, s.Message, s.ReceivedAt} }

@@ -52,7 +52,7 @@ const (
 
 	// readLatest has the latest acceptance of each suspect m, and of the messages n that it is compared with. One
 	// statement reads the deliveries and the job's cursor, so that it can't miss a message that the job is just
-	// replaying. An automatic repair is no late acceptance.
+	// replaying. An automatic repair of 0.5.0 is no late acceptance.
 	readLatest = `
 SELECT s.no, n.id, n.message_id, n.event_time, n.received_at, n.message_type, n.fetched_headers, o.last_at,
        CASE WHEN n.id = s.id

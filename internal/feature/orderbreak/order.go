@@ -1,19 +1,17 @@
 // Package orderbreak finds the messages that a handler has accepted after newer ones of their object. It explains that
 // in a message's timeline. If the handler keeps order, it also works out which messages the handler should get again.
-// It sends only an event that carries nothing but the newest state, because an app may book or ship on any other.
+// It sends nothing: an app may act again on any event, so only an operator can ask for that.
 //
 // The package reads the ledger of outcomes, so it doesn't matter why a message came late, or which release delivered
 // it. The leader's turn in task.go has these steps:
 //  1. sweep.go notes the few acceptances that may be late as suspects, in the table order_break. If the sheet lists
-//     types that carry only a state, stale_search.go notes their keys in stale_key, and the provider's swaps too.
-//  2. stale_repair.go creates the repairs of those keys, as stale_plan.go decides.
-//  3. examine.go compares each suspect with the newer messages of its key, as latest.go reads them and by the rules in
-//     resend.go.
-//  4. stale_results.go counts the repairs that have ended, and sends their notice.
-//  5. stale_review.go finds the events that those repairs may have overwritten.
+//     states, swap_search.go notes the keys whose events the provider may have swapped, in stale_key.
+//  2. examine.go compares each suspect with the newer messages of its key, as latest.go reads them and by the rules in
+//     resend.go. If the sheet lists states, the rules in states.go and states_restored.go have the last word.
+//  3. swap_examine.go applies the rules in states.go to each noted key.
 //
-// report.go and stale_note.go have the facts for the findings, advice.go the messages for an operator's repair, and
-// repair.go the filter of that job.
+// report.go and swap_report.go have the facts for the findings. advice.go chooses the messages for an operator's
+// repair, by the rules in states_withhold.go, and repair.go writes the filter of that job.
 package orderbreak
 
 import (
@@ -38,7 +36,7 @@ type acceptance struct {
 	OwnKey           string        // the message's ordering key without its parent; "" if it isn't known
 	IsRepeat         bool          // the handler's delivery of the message had finished before
 	IsComing         bool          // the message will be sent again without anybody asking
-	IsAutomatic      bool          // it is an automatic repair; only Explain reads that
+	IsAutomatic      bool          // it is an automatic repair of 0.5.0; only Explain reads that
 	IsErased         bool
 	IsBeforeGap      bool // its key is so long that some newer messages weren't read
 }

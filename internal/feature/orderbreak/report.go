@@ -8,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/inboxd/inboxd/internal/core/neweststate"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/tally"
@@ -18,7 +17,7 @@ const (
 	inSources = `(@sources::bigint[] IS NULL OR source_id = ANY (@sources))`
 
 	// readBreaks reads a handler's replays last, so that they can't hide a break that opens an incident. It also has
-	// the breaks that repairs have caused.
+	// the breaks that automatic repairs have caused.
 	readBreaks = withHandlers + `
 SELECT * FROM (
     SELECT h.handler, b.id, b.broken_at, b.replayed, b.resend, b.withheld_state, b.withheld_reason, false AS by_repair
@@ -27,8 +26,7 @@ SELECT * FROM (
         ORDER BY replayed, broken_at DESC, id DESC LIMIT @most
     ) AS b
     UNION ALL
-    (SELECT DISTINCT ON (handler_id, id) handler_id, id, broken_at, false, resend, withheld_state, withheld_reason, true
-     FROM repair WHERE broken_at IS NOT NULL AND ` + inSources + ` ORDER BY handler_id, id, broken_at DESC)
+    SELECT handler_id, id, broken_at, false, '{}', overwritten, @met_repair, true FROM (` + harmfulRepairs + `) AS p
 ) AS b
 WHERE @handlers::bigint[] IS NULL OR handler = ANY (@handlers)
 ORDER BY broken_at DESC, id DESC`
@@ -48,10 +46,11 @@ func Measure(ctx context.Context, conn pg.Conn, within *inbox.Reach) (map[int64]
 		at                      time.Time
 		replayed, byRepair      bool
 		resend                  []int64
-		reason                  neweststate.Reason
+		reason                  Reason
 	)
 	all := make(map[int64]tally.OrderBreaks)
-	rows, _ := conn.Query(ctx, readBreaks, pg.Planned, pg.WithReach(within, pgx.StrictNamedArgs{"most": maxCounted}))
+	args := pgx.StrictNamedArgs{"most": maxCounted, "kept": keptFor, "met_repair": string(metRepair)}
+	rows, _ := conn.Query(ctx, readBreaks, pg.Planned, pg.WithReach(within, args))
 	columns := []any{&handler, &late, &at, &replayed, &resend, &withheld, &reason, &byRepair}
 	_, err := pgx.ForEachRow(rows, columns, func() error {
 		b, known := all[handler]

@@ -59,7 +59,7 @@ func (s *Sheets) source(id int64) *inbox.Source {
 	return sources[at]
 }
 
-// states returns nil unless the source's sheet lists types that carry only a state, and has chosen its key.
+// states returns nil unless the source's sheet lists states, and has chosen its key.
 func (s *Sheets) states(id int64) *providers.States { return s.statesOf(s.source(id)) }
 
 func (s *Sheets) statesOf(source *inbox.Source) *providers.States {

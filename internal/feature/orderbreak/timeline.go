@@ -25,12 +25,6 @@ const (
 	// isAcceptance is true of an outcome that the handler has answered. An operator's DONE has no claim.
 	isAcceptance = `result = 'DONE' AND claim_token IS NOT NULL`
 
-	// isAutomatic is true of the outcome o of an automatic repair. An earlier release may give a replay the number of a
-	// repair that wasn't accepted.
-	isAutomatic = `(o.replay_no > 0 AND EXISTS (
-        SELECT FROM repair AS p WHERE (p.id, p.handler_id, p.replay_no) = (o.id, o.handler_id, o.replay_no)
-          AND coalesce(p.result, 'accepted') = 'accepted' OFFSET 0))`
-
 	readNeighbours = `
 SELECT n.id, n.message_id, o.handler_id, n.event_time, n.received_at, n.fetched_headers, o.finished_at, o.is_automatic
 FROM (SELECT * FROM inbox_message WHERE id = @id AND received_at = @received_at) AS m

@@ -18,7 +18,7 @@ type standing struct {
 	Run        time.Time // the start of the source's current run
 	ReadBefore time.Time // until when it has read before this run
 	Admitted   bool      // saveAdmitted or Enable was called in this run
-	Counted    bool      // it has owned the lease in this run, perhaps on an instance of an earlier release
+	Counted    bool      // it has owned the lease in this run, perhaps on another instance
 	Held       bool
 	HasOlder   bool // an older outbox source is enabled
 

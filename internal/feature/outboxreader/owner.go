@@ -18,8 +18,8 @@ type identity struct {
 	ReadBefore time.Time // until when the source had read before that run
 }
 
-// The column outbox_relay.owner is the instance's name, followed by these fields. Earlier releases only compare it with
-// their own name, and the service's table needs no change.
+// The column outbox_relay.owner is the instance's name, followed by these fields. So the service's table needs no
+// further columns.
 const (
 	fieldsStart = " source="
 	fields      = "%d run=%d read_before=%d"

@@ -74,7 +74,7 @@ func (w *watch) see(l lease, s *standing) verdict {
 		w.reading = true
 	}
 	youngerHasIt := ours && l.owner.Source > w.source
-	// An earlier release wouldn't take the lease back, and would go on reading unseen.
+	// Another installation may run 0.4.1 or earlier. That wouldn't take the lease back, and would go on reading unseen.
 	itsTurnIsOver := w.renewals >= renewalsToTake && l.owner.Source != 0
 	if l.live() && (youngerHasIt || itsTurnIsOver) {
 		return take

@@ -63,7 +63,7 @@ type Request struct {
 	Body   []byte
 	Client string
 	// Disabled is the inbox.Quarantined.Position of a request to a disabled source. Such a request belongs in the
-	// quarantine. It has no Messages, so an earlier release doesn't deliver it.
+	// quarantine. It has no Messages.
 	Disabled string
 
 	Held     Reason // why the request waits for an operator; "" if it doesn't

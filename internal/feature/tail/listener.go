@@ -23,7 +23,7 @@ func scanListener(row pgx.CollectableRow) (*inbox.Listener, error) {
 	return &l, err
 }
 
-// listListeners omits expired listeners, because a leader of an earlier release doesn't remove them.
+// listListeners omits expired listeners, because the leader removes them only periodically.
 const listListeners = `
 SELECT ` + listenerColumns + ` FROM listener AS l WHERE l.polled_at > now() - @lifetime::interval ORDER BY l.name`
 

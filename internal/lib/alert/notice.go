@@ -63,7 +63,7 @@ var kinds = map[string]kind{
 	"handler.failing":    {"Handler NAME is failing", critical, ""},
 	"handler.paused":     {"Handler NAME was paused", critical, ""}, // stored by 0.4.7 or earlier
 	"handler.recovered":  {"Handler NAME has recovered", resolved, ""},
-	"handler.repaired":   {"Handler NAME has got a newest state again", info, ""},
+	"handler.repaired":   {"Handler NAME has got a newest state again", info, ""}, // stored by 0.5.0
 	"breaker.opened":     {"The breaker of NAME is open", warning, ""},
 	"breaker.closed":     {"The breaker of NAME is closed", resolved, ""},
 	"delivery.parked":    {"Deliveries to NAME are parked", failure, "/parked?handler=NAME"},

@@ -12,10 +12,13 @@ type Instance struct {
 
 	StartedOffline bool `json:"started_offline,omitempty"` // its first report has failed
 
-	SheetKeys bool `json:"sheet_keys,omitempty"` // it reads the sheets' lookup keys, as every release since 0.5.0 does
+	// Schema is the newest schema that the instance's build knows. A migration refuses to run beside one that is too
+	// old. 0.5.0 reports none.
+	Schema int64 `json:"schema,omitempty"`
+	// SheetKeys is always true. 0.5.0 takes an instance without it for 0.4.7, and indexes the stored messages again.
+	SheetKeys bool `json:"sheet_keys,omitempty"`
 
-	// Keys has the fingerprints of the encryption keys. It is nil if the instance's release doesn't report them.
-	Keys []string `json:"keys"`
+	Keys []string `json:"keys"` // the fingerprints of the encryption keys
 
 	Faults   Faults          `json:"faults"`
 	Failures []Failure       `json:"failures,omitempty"`
@@ -46,7 +49,6 @@ const (
 	Failures    Obstacle = "failures"  // many requests have failed, or more than before a rise
 	SlowRequest Obstacle = "slow"      // a request has taken over a third of the timeout
 	SlowerRisen Obstacle = "slower"    // the answers have slowed down with more slots
-	LargeBodies Obstacle = "large"     // the bodies in flight need too much memory
 )
 
 // Task has the latest results of a running background task.

@@ -1,10 +1,13 @@
 package tally
 
+import "time"
+
 // Swaps are the objects whose newest state an older event has overwritten at a handler, because the provider sent that
-// event later. inboxd hasn't repaired them.
+// event later.
 type Swaps struct {
-	Count    int64
-	AtLeast  bool   // counting has stopped
-	State    int64  // the number of the latest overwritten message
-	Obstacle string // why that one wasn't sent again, as a clause for people
+	Count   int64
+	AtLeast bool      // counting has stopped
+	Sources []int64   // ids
+	State   int64     // the number of the latest overwritten message
+	Last    time.Time // when its key last had an acceptance
 }

@@ -54,7 +54,7 @@ func (v *verdict) gaps(s *inbox.Source, g *inbox.GapState, sheets Advisor) {
 	case idle > gapCheckOverdue:
 		f := v.report(severityWarning, "gap_check_overdue",
 			fmt.Sprintf("%shas made no progress for %s", about, units.Duration(idle)),
-			unnoticed+" The provider may be limiting requests, or the leader may be down or run an earlier release.",
+			unnoticed+" The provider may be limiting requests, or the leader may be down.",
 		).addCommand("inboxd gaps get " + s.Name)
 		f.inShort(f.Problem, unnoticed)
 	}

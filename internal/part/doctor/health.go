@@ -54,7 +54,7 @@ func (j *Judge) Assess(within *inbox.Reach) []inbox.Assessment {
 		v.Verdict = health.Handler(h, &measured.HandlerFacts, v.now, v.before)
 		v.handler(h, measured)
 		j.orderBreaks(v, h, measured.OrderBreaks)
-		v.swaps(h, j.Vitals.Counts.Swaps[h.ID])
+		j.swaps(v, h, j.Vitals.Counts.Swaps[h.ID])
 		j.droppedParameters(v, h)
 		v.expiredSignatures(h, measured, j.Advisor)
 		v.rejectedTypes(h, measured.Types, j.Sources)

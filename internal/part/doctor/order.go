@@ -25,8 +25,7 @@ func (j *Judge) orderBreaks(v *verdict, h *inbox.Handler, b tally.OrderBreaks) {
 	statement := fmt.Sprintf("The handler %s has accepted %s after newer ones", h.Name, count)
 	f := v.report(severityNote, "order_broken",
 		statement+" with the same ordering key, most recently message "+inbox.FormatMessage(b.Latest),
-		"They were retried, replayed, quarantined or fetched, and may have overwritten newer events. An app that skips "+
-			"known event IDs ignores the repair, so delete its records of the newer ones first.")
+		"They were retried, replayed, quarantined or fetched, and may have overwritten newer events.")
 	f.Count = inbox.Count{N: b.Count, AtLeast: b.AtLeast}
 
 	advice := "If it can take repeats, send the newer ones again."
@@ -42,6 +41,7 @@ func (j *Judge) orderBreaks(v *verdict, h *inbox.Handler, b tally.OrderBreaks) {
 	if len(b.Resend) > 0 || b.TooLong == 0 {
 		f.adviseRepair(h, &b, orderbreak.RepeatsOf(j.Sheets, j.Sources))
 	}
+	f.Effect += " " + orderbreak.Caveats
 	if b.Withheld != 0 {
 		f.Effect += " inboxd withholds the state in message " + inbox.FormatMessage(b.Withheld) + ", because " +
 			b.Obstacle + ". Compare that customer in your app with the provider's dashboard. A dry run lists all " +

@@ -38,6 +38,8 @@ func TestTheFindingSaysWhatTheRepairDoes(t *testing.T) {
 			"--out-of-order inboxd replay --handler app --out-of-order --type 'charge.refunded,invoice.paid'", state,
 		},
 		"what facts do":    {of(1, "invoice.paid", state), "done again", "repeat it"},
+		"what states do":   {of(1, state), "also on a state", "--type"},
+		"a cancellation":   {of(1, state), "subscribed again as another customer", "name their type"},
 		"no listed types":  {of(2, "issues"), "--out-of-order --type issues", "--out-of-order inboxd"},
 		"a hostile type":   {of(2, "a;\x1b"), "--type '*'", "\x1b"},
 		"an outbox":        {of(3, "order.paid"), "app --out-of-order", "--type"},
@@ -67,5 +69,32 @@ func TestTheFindingSaysWhatTheRepairDoes(t *testing.T) {
 		if !strings.Contains(effect, test.says) || strings.Contains(effect, test.omit) {
 			t.Errorf("%s: the finding says %q, want %q without %q", name, effect, test.says, test.omit)
 		}
+	}
+}
+
+func TestAProvidersSwapIsOnlyANote(t *testing.T) {
+	t.Parallel()
+	sheets, err := providers.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	judge := Judge{
+		Sources: []*inbox.Source{{ID: 1, Provider: "easypost"}}, Sheets: sheets,
+		Handlers: []*inbox.Handler{{ID: 1, Name: "app"}}, Vitals: &inbox.Vitals{
+			At: now, Counts: tally.Counts{Swaps: map[int64]tally.Swaps{1: {Count: 3, Sources: []int64{1}, State: 7}}},
+		},
+	}
+	a := judge.Assess(&inbox.Reach{Sources: []int64{}, Handlers: []int64{1}})[0]
+	f := a.Findings[0]
+	if f.Kind != "order_swapped" || f.Severity != severityNote || a.Trouble.Severity != "" || a.Trouble.Repair != nil {
+		t.Errorf("the assessment is %+v, want a note without trouble", a)
+	}
+	if !strings.Contains(f.Effect, "also on a state") || len(f.Actions) != 2 {
+		t.Errorf("the note says %q with the actions %+v, want the caveats, a repair and a dismissal", f.Effect, f.Actions)
+	}
+
+	want := []string{"inboxd replay --handler app --out-of-order --type tracker.updated --dry-run"}
+	if !slices.Equal(f.Commands, want) {
+		t.Errorf("the note has the steps %q, want %q", f.Commands, want)
 	}
 }

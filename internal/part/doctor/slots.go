@@ -17,7 +17,7 @@ const (
 // adviseOnSlots adds the advice for a handler that is behind although it has a max_concurrency. Each instance has its
 // own slots. A higher maximum helps if one of them has reached it, and no other has met a limit of the app.
 func (f finding) adviseOnSlots(h *inbox.Handler, rises []tally.Rise) {
-	if len(rises) == 0 { // also if the instances are of an earlier release
+	if len(rises) == 0 {
 		f.Effect += " No instance has reported its slots. For what limits them, " + slotsManual
 		return
 	}
@@ -36,8 +36,8 @@ func (f finding) adviseOnSlots(h *inbox.Handler, rises []tally.Rise) {
 	switch {
 	case len(used) == 0:
 		f.Effect += " They aren't all in use, so more wouldn't help. Look for an ordering key that has most of the " +
-			"backlog, or for a slow database."
-		f.addCaveat("It has unused slots, so look for a busy ordering key or a slow database.")
+			"backlog, for large bodies, or for a slow database."
+		f.addCaveat("It has unused slots, so look for a busy ordering key, large bodies or a slow database.")
 	case stopped >= 0:
 		f.Effect += " " + explainObstacle(h, used[stopped].Obstacle) + " For details, " + slotsManual
 		f.addCaveat(fmt.Sprintf("It has %s of at most %d slots.", slots, h.MaxConcurrency))
@@ -67,9 +67,7 @@ func explainObstacle(h *inbox.Handler, obstacle tally.Obstacle) string {
 			"Fix that, or raise its timeout or concurrency.", rounded(h.Timeout/3))
 	case tally.SlowerRisen:
 		return "Its answers slowed down with more slots, so a higher maximum wouldn't help. Give the app more workers."
-	case tally.LargeBodies:
-		return "They stay low because the bodies in flight are large. Only a higher concurrency raises them further."
-	default: // from a later release
+	default: // from another release
 		return "They stay low for the reason " + string(obstacle) + "."
 	}
 }

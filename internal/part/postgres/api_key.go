@@ -16,7 +16,7 @@ const (
 SELECT name, ARRAY[api_key] FROM source WHERE id = @id AND deleted_at IS NULL AND api_key IS NOT NULL FOR UPDATE`
 	writeAPIKey = `UPDATE source SET api_key = (@secrets::text[])[1] WHERE id = @id`
 
-	// An earlier release that deletes a source doesn't know the column.
+	// Earlier releases kept the API keys of deleted sources.
 	forgetDeletedAPIKeys = `UPDATE source SET api_key = NULL WHERE deleted_at IS NOT NULL AND api_key IS NOT NULL`
 )
 

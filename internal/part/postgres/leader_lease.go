@@ -13,14 +13,11 @@ import (
 
 // takeLead renews the owner's lease or takes over an expired one. Each change of owner starts a new term. It also
 // takes over a lease that ends later than a new one would, which happens after the clock was set back.
-//
-// It takes no lease in a schema without the table instance, because Migrate would mistake it for an old release's.
 const takeLead = `
 UPDATE leader
 SET owner = @owner, expires_at = now() + @lease::interval,
     term = CASE WHEN owner = @owner AND expires_at >= now() THEN term ELSE term + 1 END
-WHERE (owner = @owner OR expires_at < now() OR expires_at > now() + @lease::interval + ` + pg.ClockSlack + `)
-  AND to_regclass('instance') IS NOT NULL
+WHERE owner = @owner OR expires_at < now() OR expires_at > now() + @lease::interval + ` + pg.ClockSlack + `
 RETURNING term`
 
 // Lead acquires or renews the leader lease for owner. It returns the term, or 0 if another instance is the leader.

@@ -10,8 +10,7 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// pullURL is stored as the URL of a pull handler. Earlier releases read it as a function that they don't have, so they
-// claim nothing for the handler. No function can have this name.
+// pullURL is stored as the URL of a pull handler. No function can have this name.
 const pullURL = "func:(pull)"
 
 // notePolls writes its rows in a fixed order, so that two instances can't deadlock.

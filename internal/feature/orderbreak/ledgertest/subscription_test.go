@@ -2,13 +2,10 @@ package ledgertest_test
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -17,16 +14,13 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// shop has a Stripe source, a handler that keeps order, a leader, and a processor's check.
+// shop has a Stripe source, a handler that keeps order, and a leader.
 type shop struct {
 	*storetest.Fixture
 	t         *testing.T
 	snapshots *postgres.Snapshots
 	catalog   *providers.Catalog
-	leader    *orderbreak.Repairer
-	checker   *orderbreak.Checker
-	metrics   *prometheus.Registry
-	notices   []inbox.Notice
+	leader    *orderbreak.Search
 	start     time.Time // the time of the event 0
 	key       string    // of the next events
 	customer  string    // of the next events; "" gives each key its own
@@ -45,21 +39,8 @@ func newShop(t *testing.T) *shop {
 	s.snapshots = s.Snapshots()
 	s.KeepOrder(t, inbox.WhenParkedSkip)
 	s.change(`UPDATE source SET provider = 'stripe', variant = 'by-payment'`)
-	s.checker = orderbreak.NewChecker(s.DB.Pool(), catalog, s.snapshots.Current)
-	s.elect(0)
+	s.leader = orderbreak.NewSearch(s.DB.Pool(), catalog, s.snapshots.Current)
 	return s
-}
-
-// elect replaces the leader by one that remembers nothing.
-func (s *shop) elect(calm time.Duration) {
-	s.metrics = prometheus.NewRegistry()
-	s.leader = orderbreak.NewRepairer(orderbreak.Config{
-		Pool: s.DB.Pool(), Catalog: s.catalog, Snapshot: s.snapshots.Current, Ready: func() {}, Registerer: s.metrics,
-		Calm: calm, Tell: func(_ context.Context, n inbox.Notice) error {
-			s.notices = append(s.notices, n)
-			return nil
-		},
-	})
 }
 
 func (s *shop) must(_ any, err error) {
@@ -77,14 +58,16 @@ func (s *shop) change(sql string) {
 }
 
 // event returns an event such as "updated@3", which happened 3 s after the start. A type with a dot is an invoice's.
+// A status may follow, as in "updated@3=canceled".
 func (s *shop) event(name string) inbox.Message {
 	short, second, _ := strings.Cut(name, "@")
+	second, status, _ := strings.Cut(second, "=")
 	after, err := time.ParseDuration(second + "s")
 	s.must(nil, err)
 
 	m := s.Ordered(fmt.Sprint(len(s.names), s.key, name), s.key)
 	m.MessageType = "customer.subscription." + short
-	object := fmt.Sprintf(`"object": "subscription", "id": %q`, s.key)
+	object := fmt.Sprintf(`"object": "subscription", "id": %q, "status": %q`, s.key, status)
 	if strings.Contains(short, ".") {
 		m.MessageType = short
 		object = fmt.Sprintf(`"object": "invoice", "id": "in_1", "subscription": %q`, s.key)
@@ -103,24 +86,12 @@ func (s *shop) receive(events string) {
 	}
 }
 
-// claim returns the next delivery that a processor would send, and withdraws repairs as that does.
+// claim returns the next delivery.
 func (s *shop) claim() (c inbox.Claim, found bool) {
-	for {
-		claims := s.MustClaim(s.t, 1)
-		if len(claims) == 0 {
-			return c, false
-		}
-		if c = claims[0]; !c.Repair {
-			return c, true
-		}
-
-		obstacle, err := s.checker.Obstacle(s.t.Context(), c)
-		s.must(nil, err)
-		if obstacle == "" {
-			return c, true
-		}
-		s.MustRecord(s.t, inbox.Result{Claim: c, Verdict: inbox.VerdictWithdraw, Error: obstacle})
+	for _, c := range s.MustClaim(s.t, 1) {
+		return c, true
 	}
+	return c, false
 }
 
 func (s *shop) mustClaim(want string) inbox.Claim {
@@ -156,11 +127,7 @@ func (s *shop) delay(late, others string) {
 	s.accept()
 }
 
-// turn runs the leader's task after all pauses have passed.
-func (s *shop) turn() {
-	s.Exec(s.t, `UPDATE stale_key SET due_at = now(); UPDATE repair SET ended_at = ended_at - interval '1 min'`)
-	s.must(s.leader.Turn(s.t.Context()))
-}
+func (s *shop) turn() { s.must(s.leader.Turn(s.t.Context())) }
 
 // told returns what the operator is told: "finding", "note", both or "".
 func (s *shop) told() string {
@@ -179,33 +146,38 @@ func (s *shop) told() string {
 	return strings.Join(told, " ")
 }
 
-// want runs the leader and the handler until they rest. It compares what the handler has got, and what is reported.
-func (s *shop) want(repeats, told string) {
+// want runs the leader, and compares what is reported. The handler must get nothing by that.
+func (s *shop) want(told string) {
 	s.t.Helper()
-	var got string
-	for range 3 {
+	for range 2 {
 		s.turn()
-		if told == "" && s.told() != "" {
-			s.t.Errorf("the operator gets a %s for a while", s.told())
+		if got := s.accept(); got != "" || s.told() != told {
+			s.t.Fatalf("the handler got %q and the operator %q, want nothing and %q", got, s.told(), told)
 		}
-		got = strings.TrimSpace(got + " " + s.accept())
-	}
-	if got != repeats || s.told() != told {
-		s.t.Errorf("the handler got %q and the operator %q, want %q and %q", got, s.told(), repeats, told)
 	}
 	s.must(nil, s.CheckColumns(s.t.Context()))
 	s.CheckClean(s.t)
 }
 
-// counted returns the values of the metric, such as "accepted=1".
-func (s *shop) counted() string {
-	families, err := s.metrics.Gather()
+// advise returns what the operator's repair would send.
+func (s *shop) advise(types string) orderbreak.Advice {
+	sources := s.snapshots.Current().Sources
+	advice, err := orderbreak.ToResend(s.t.Context(), s.DB.Pool(), orderbreak.SheetsOf(s.catalog, sources),
+		orderbreak.Request{
+			Handler: s.HandlerID, Repeats: orderbreak.RepeatsOf(s.catalog, sources), Types: strings.Fields(types),
+		})
 	s.must(nil, err)
-	var counts []string
-	for _, family := range families {
-		for _, m := range family.GetMetric() {
-			counts = append(counts, fmt.Sprint(m.GetLabel()[1].GetValue(), "=", m.GetCounter().GetValue()))
-		}
-	}
-	return strings.Join(counts, " ")
+	return advice
+}
+
+// startRepair runs the job of the operator's repair.
+func (s *shop) startRepair(types string) {
+	filter := orderbreak.RepairFilter(inbox.Filter{HandlerID: s.HandlerID}, s.advise(types).Messages)
+	s.RunJob(s.t, s.MustCreateJob(s.t, inbox.Job{Action: inbox.JobReplay, Filter: filter}).ID, 10)
+}
+
+// resend runs the operator's repair, and returns what the handler gets.
+func (s *shop) resend(types string) string {
+	s.startRepair(types)
+	return s.accept()
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/feature/orderbreak"
@@ -57,10 +56,7 @@ func TestTheSearchPausesBrieflyWhileSuspectsRemain(t *testing.T) {
 		}
 		defer conn.Close(t.Context())
 
-		leader := orderbreak.NewRepairer(orderbreak.Config{
-			Pool: slowPool{conn: conn}, Snapshot: func() *inbox.Snapshot { return &inbox.Snapshot{} },
-			Registerer: prometheus.NewRegistry(),
-		})
+		leader := orderbreak.NewSearch(slowPool{conn: conn}, nil, func() *inbox.Snapshot { return &inbox.Snapshot{} })
 		for turn, want := range []time.Duration{10 * time.Second, time.Minute} {
 			if pause, err := leader.Turn(t.Context()); pause != want || err != nil {
 				t.Errorf("after turn %d, Turn = %v, %v, want %v", turn+1, pause, err, want)

@@ -3,10 +3,7 @@ package diagnosis
 import (
 	"context"
 	"fmt"
-	"io/fs"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -88,16 +85,13 @@ func (db *DB) System(ctx context.Context) (*inbox.System, error) {
 
 func (db *DB) system(ctx context.Context) (*inbox.System, error) {
 	s := &inbox.System{}
-	if err := db.pool.QueryRow(ctx, readSystem).Scan(&s.At, &s.PostgreSQL,
+	err := db.pool.QueryRow(ctx, readSystem).Scan(&s.At, &s.PostgreSQL,
 		&s.Durability.SynchronousCommit, &s.Durability.Fsync, &s.Durability.FullPageWrites, &s.Durability.Neon,
-		&s.Schema.Applied, &s.Leader.Owner, &s.Leader.Term, &s.Leader.ExpiresAt); err != nil {
-		return nil, err
-	}
-	known, err := knownMigration()
+		&s.Schema.Applied, &s.Leader.Owner, &s.Leader.Term, &s.Leader.ExpiresAt)
 	if err != nil {
 		return nil, err
 	}
-	s.Schema.Known = known
+	s.Schema.Known = migrations.Latest()
 
 	rows, _ := db.pool.Query(ctx, readInstances, pg.Planned, pgx.StrictNamedArgs{"cap": maxClaims})
 	if s.Instances, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (i inbox.Instance, err error) {
@@ -118,7 +112,7 @@ func (db *DB) system(ctx context.Context) (*inbox.System, error) {
 	if s.Tables, err = db.tables(ctx); err != nil {
 		return nil, err
 	}
-	if s.Schema.Applied >= known { // the doctor must be able to report an old schema
+	if s.Schema.Applied >= s.Schema.Known { // the doctor must be able to report an old schema
 		if s.Reports, err = health.NewDB(db.pool).Running(ctx, s.At); err != nil {
 			return nil, err
 		}
@@ -132,9 +126,7 @@ func (db *DB) system(ctx context.Context) (*inbox.System, error) {
 
 // Schema returns the latest migration of the database and of this build.
 func (db *DB) Schema(ctx context.Context) (s inbox.Schema, err error) {
-	if s.Known, err = knownMigration(); err != nil {
-		return s, err
-	}
+	s.Known = migrations.Latest()
 	if err := db.pool.QueryRow(ctx, `SELECT `+latestMigration).Scan(&s.Applied); err != nil {
 		return s, fmt.Errorf("read the schema's version: %w", pg.MapError(err))
 	}
@@ -199,16 +191,4 @@ func (db *DB) tables(ctx context.Context) (tables []inbox.Table, err error) {
 		slices.SortStableFunc(tables[i].Partitions, func(a, b inbox.Partition) int { return a.From.Compare(b.From) })
 	}
 	return tables, err
-}
-
-// knownMigration returns the number of this build's latest migration.
-func knownMigration() (latest int64, err error) {
-	names, err := fs.Glob(migrations.FS, "*.sql")
-	for _, name := range names {
-		number, _, _ := strings.Cut(name, "_")
-		if n, err := strconv.ParseInt(number, 10, 64); err == nil {
-			latest = max(latest, n)
-		}
-	}
-	return latest, err
 }
