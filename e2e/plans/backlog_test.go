@@ -65,7 +65,9 @@ func TestSuddenBacklog(t *testing.T) {
 			if test.pages {
 				s.postPayments(2)
 				s.awaitNone("delivery")
-				s.raisePrimaryKeys()
+				s.raise("delivery_pkey", "lane_pkey")
+			} else {
+				s.raise("lane_review")
 			}
 			s.exec(`VACUUM (ANALYZE, TRUNCATE false)`)
 			for range 6 { // PostgreSQL may keep a statement's sixth plan
@@ -109,16 +111,17 @@ func judge(t *testing.T, all []execution) {
 	wantAtMost(t, kept, largestLookup, "rows in one lookup of a cached plan", (*step).scanned)
 }
 
-// raisePrimaryKeys makes the primary keys cost one level more. A planner that expects one row chooses the index with
-// the fewest levels, and each connection remembers the levels that it last saw. So the plans would depend on which
-// connection has used which index. A partial index with more levels is left to the leader's VACUUM, which is off here.
+// raise makes indexes cost one level more. A planner that expects few rows chooses the index with the fewest levels,
+// and each connection remembers the levels that it last saw. So the plans would depend on which connection has used
+// which index. A partial index of delivery with more levels is left to the leader's VACUUM, which is off here.
 //
 // A level costs 0.125, and a lookup about 8.3. The planner treats total costs within 1% as equal, and then prefers
-// fewer levels. So the primary key's page must cost at least 0.21 more than the default of 4.
-func (s *shop) raisePrimaryKeys() {
+// fewer levels. So the index's page must cost at least 0.21 more than the default of 4.
+func (s *shop) raise(indexes ...string) {
 	s.exec(`CREATE TABLESPACE higher LOCATION '' WITH (random_page_cost = 4.25)`)
-	s.exec(`ALTER INDEX delivery_pkey SET TABLESPACE higher`)
-	s.exec(`ALTER INDEX lane_pkey SET TABLESPACE higher`)
+	for _, index := range indexes {
+		s.exec(`ALTER INDEX ` + index + ` SET TABLESPACE higher`)
+	}
 }
 
 // fetchEvents gives work to a gap check and a relay.

@@ -94,7 +94,8 @@ func (r *Reviewer) Review(ctx context.Context, handlers []int64) (p Progress, fa
 
 	var found []troubled
 	failed = pg.KeepPlans(ctx, r.Pool, func(batch *pgx.Batch) {
-		batch.Queue(findTroubled, pgx.StrictNamedArgs{"handlers": handlers}).Query(func(rows pgx.Rows) (err error) {
+		args := pgx.StrictNamedArgs{"handlers": handlers}
+		pg.QueueInIndexOrder(batch, findTroubled, args).Query(func(rows pgx.Rows) (err error) {
 			found, err = pgx.CollectRows(rows, pgx.RowToStructByPos[troubled])
 			return err
 		})
@@ -140,7 +141,7 @@ func readDue(ctx context.Context, tx pgx.Tx, handler int64) (*ruleFacts, error) 
 	var lanes []inbox.Lane
 	err := pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
 		args := pgx.StrictNamedArgs{"handler": handler, "page": reviewPage}
-		batch.Queue(lockDueLanes, args).Query(func(rows pgx.Rows) (err error) {
+		pg.QueueInIndexOrder(batch, lockDueLanes, args).Query(func(rows pgx.Rows) (err error) {
 			lanes, err = pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.Lane])
 			return err
 		})

@@ -216,7 +216,8 @@ func laneChangeArgs(lanes []laneChange) pgx.StrictNamedArgs {
 	return args
 }
 
-// expireProbes finds the probes through the lanes that have a failed delivery, because the backlog may be large.
+// expireProbes finds the probes through the lanes that have a failed delivery, because the backlog may be large. Its
+// order only selects their index.
 const expireProbes = `
 WITH probes AS MATERIALIZED (
     SELECT d.* FROM lane AS l CROSS JOIN LATERAL (
@@ -225,6 +226,7 @@ WITH probes AS MATERIALIZED (
         LIMIT 1 FOR UPDATE SKIP LOCKED
     ) AS d
     WHERE l.handler_id = @handler AND l.review_at IS NOT NULL
+    ORDER BY l.review_at
 )
 UPDATE delivery AS d SET probe_until = 'epoch'
 FROM probes AS p WHERE d.id = ANY (ARRAY [p.id]) AND d.handler_id = p.handler_id`
@@ -233,6 +235,6 @@ FROM probes AS p WHERE d.id = ANY (ARRAY [p.id]) AND d.handler_id = p.handler_id
 // processor releases each expired probe instead of sending it, and the lane starts over with its checks.
 func EndSeries(ctx context.Context, tx pgx.Tx, handler int64) error {
 	return pg.KeepPlans(ctx, tx, func(batch *pgx.Batch) {
-		batch.Queue(expireProbes, pgx.StrictNamedArgs{"handler": handler})
+		pg.QueueInIndexOrder(batch, expireProbes, pgx.StrictNamedArgs{"handler": handler})
 	})
 }

@@ -31,6 +31,20 @@ func KeepPlans(ctx context.Context, conn Conn, queue func(*pgx.Batch)) error {
 	return SendKept(ctx, conn, queue).Close()
 }
 
+var (
+	forbidSort = Evaluate(`set_config('enable_sort', 'off', true)`)
+	allowSort  = Evaluate(`set_config('enable_sort', NULL, true)`)
+)
+
+// QueueInIndexOrder queues a statement that must get its ORDER BY from an index. While PostgreSQL expects few rows, it
+// would take any index with fewer levels, read all that this one finds, and sort it.
+func QueueInIndexOrder(batch *pgx.Batch, sql string, args ...any) *pgx.QueuedQuery {
+	batch.Queue(forbidSort)
+	query := batch.Queue(sql, args...)
+	batch.Queue(allowSort)
+	return query
+}
+
 // SendKept is like KeepPlans, but leaves it to the caller to read and close the results of its statements.
 func SendKept(ctx context.Context, conn Conn, queue func(*pgx.Batch)) pgx.BatchResults {
 	batch := &pgx.Batch{}

@@ -43,13 +43,9 @@ SELECT handler_id, source_id, coalesce(ordering_key, ''), array_agg(loose) FILTE
 FROM suspect WHERE (SELECT deleted_at IS NULL FROM handler WHERE id = handler_id)
 GROUP BY 1, 2, 3 ORDER BY 1, 2, 3`
 
-// forbidSort leaves only the index of ready deliveries for their order. The primary key would be read for each handler.
-const forbidSort = `SELECT set_config('enable_sort', 'off', true)`
-
 func (k *Keeper) stranded(ctx context.Context) (found []suspect, err error) {
 	err = pg.KeepPlans(ctx, k.Pool, func(batch *pgx.Batch) {
-		batch.Queue(forbidSort)
-		batch.Queue(findStranded).Query(func(rows pgx.Rows) (err error) {
+		pg.QueueInIndexOrder(batch, findStranded).Query(func(rows pgx.Rows) (err error) {
 			found, err = pgx.CollectRows(rows, pgx.RowToStructByPos[suspect])
 			return err
 		})
