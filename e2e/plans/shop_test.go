@@ -4,6 +4,7 @@ package plans_test
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -144,9 +145,16 @@ func (s *shop) runTasks() {
 	}
 }
 
+// runTask repeats a run that has met the task's timeout, as the instance does. The server logs no plan of a canceled
+// statement, and a busy machine must not decide this test.
 func (s *shop) runTask(name string) {
 	s.t.Helper()
-	if err := s.RunTask(s.t, name); err != nil && !errors.Is(err, periodic.ErrSkipped) {
+	var err error
+	rig.Eventually(s.t, "the task "+name+" ends before its timeout", func() bool {
+		err = s.RunTask(s.t, name)
+		return !errors.Is(err, context.DeadlineExceeded)
+	})
+	if err != nil && !errors.Is(err, periodic.ErrSkipped) {
 		s.t.Errorf("the task %s: %v", name, err)
 	}
 }
