@@ -21,9 +21,9 @@ const concurrentDeletes = 3
 
 type quarantineDelete struct {
 	cli.RemoteFlags
-	IDs        []string `arg:"" optional:"" name:"id" help:"Numbers of the refused requests to delete. Omit them to select requests by source and reason."`
+	IDs        []string `arg:"" optional:"" name:"id" help:"Numbers of the refused requests. Omit them with --source."`
 	Source     string   `placeholder:"NAME" help:"Select the requests of this source. Needs --refused-for."`
-	RefusedFor string   `placeholder:"REASON" help:"Select the requests with this reason for the refusal, such as different_body. Needs --source."`
+	RefusedFor string   `placeholder:"REASON" help:"Select by the reason, such as different_body. Needs --source."`
 	Yes        bool     `help:"Don't ask before deleting by source and reason. Without a terminal, that needs this flag."`
 }
 
