@@ -131,7 +131,7 @@ func deleteRequests(ctx context.Context, api *client.Client, ids []string) (int,
 		}
 		group.Go(func() error {
 			_, err := client.Read[struct{}](api.DeleteQuarantined(ctx, id))
-			if problem, ok := errors.AsType[*client.Error](err); ok && problem.Status == http.StatusNotFound {
+			if cli.HasStatus(err, http.StatusNotFound) {
 				return nil
 			}
 			if err == nil {
