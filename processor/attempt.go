@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -279,7 +280,7 @@ func (b *batch) limitAge(h *inbox.Handler, r *inbox.Result) {
 		return
 	}
 
-	ageAtNextAttempt := b.now.Sub(r.ReceivedAt) + time.Since(b.claimedAt) + r.Delay
+	ageAtNextAttempt := b.now.Sub(r.ReceivedAt) + time.Since(b.claimedAt) + retries.Delay(h, r)
 	if ageAtNextAttempt > h.MaxAge {
 		r.Verdict = inbox.VerdictPermanent
 		r.Error = inbox.ErrorText(inbox.TooOld + r.Error)

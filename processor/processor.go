@@ -130,8 +130,9 @@ type handlerState struct {
 	readLimit atomic.Int64
 
 	limitMu sync.Mutex
-	limit   retries.Limit // unused without pass_rejected
-	rise    retries.Rise  // unused without max_concurrency
+	limit   retries.Limit  // unused without pass_rejected
+	rise    retries.Rise   // unused without max_concurrency
+	outage  retries.Outage // unused without pass_rejected
 }
 
 // New returns a Processor. Call Run to start it.

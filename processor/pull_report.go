@@ -126,6 +126,7 @@ func (p *Processor) applyPolicy(
 			p.Wake()
 		}
 
+		p.observeReport(h, r)
 		switch r.Verdict {
 		case inbox.VerdictDone:
 			r.InOrder = h.InOrder(messages[r.Message])
@@ -134,6 +135,23 @@ func (p *Processor) applyPolicy(
 		}
 	}
 	return nil
+}
+
+// observeReport sets the result's OthersFail. Another instance may have handed the delivery out, so that is decided
+// only now.
+func (p *Processor) observeReport(h *inbox.Handler, r *inbox.Result) {
+	p.mu.Lock()
+	state := p.handlers[h.ID]
+	p.mu.Unlock()
+	if state == nil || !h.PassRejected {
+		return
+	}
+
+	state.limitMu.Lock()
+	defer state.limitMu.Unlock()
+	now := time.Now()
+	r.OthersFail = state.outage.OthersFail(&r.Claim, now.Add(-r.Duration))
+	state.outage.Observe(r, now)
 }
 
 // countReported updates the metrics and the handler's health, and returns the deliveries whose claim was lost. A

@@ -39,13 +39,21 @@ func (p *Processor) send(ctx context.Context, b *batch, c inbox.Claim, m *inbox.
 	h := b.snapshot.Handler(c.Handler)
 	state := b.states[c.Handler]
 
+	othersFail := state.othersFail(&c)
 	request := state.begin(h)
 	result := p.forward(ctx, h, b.sourceName(c), c, m)
+	result.OthersFail = othersFail
 	if setback := state.observe(h, request, &result); setback != "" {
 		p.cfg.Logger.Info().Str("handler", h.Name).Str("reason", string(setback)).
 			Msg("a handler's slots stay below its max_concurrency for 15 minutes")
 	}
 	return result
+}
+
+func (s *handlerState) othersFail(c *inbox.Claim) bool {
+	s.limitMu.Lock()
+	defer s.limitMu.Unlock()
+	return s.outage.OthersFail(c, time.Now())
 }
 
 func (s *handlerState) begin(h *inbox.Handler) retries.Request {
@@ -66,6 +74,7 @@ func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inb
 	defer s.limitMu.Unlock()
 
 	now := time.Now()
+	s.outage.Observe(r, now)
 	if r.Verdict != inbox.VerdictRelease {
 		// While a slot waits for memory, the pace of the answers is inboxd's, and not the handler's.
 		lacksMemory := r.Verdict == inbox.VerdictDone && len(s.loadTurn) > 0

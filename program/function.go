@@ -25,7 +25,7 @@ type HandlerFunc func(ctx context.Context, tx pgx.Tx, d *receiver.Delivery) erro
 func Permanent(err error) error { return receiver.Permanent(err) }
 
 // RetryAfter marks an error of a HandlerFunc with the delay before the next attempt, for example when an order is
-// locked. A positive delay overrides the handler's backoff, and is limited to 7 days.
+// locked. It works like [receiver.RetryAfter].
 func RetryAfter(after time.Duration, err error) error {
 	return handlererr.With(err, handlererr.Choice{Delay: after})
 }

@@ -15,6 +15,9 @@ func Permanent(err error) error { return handlererr.With(err, handlererr.Choice{
 
 // RetryAfter marks an error after which the delivery is retried with the given delay, instead of the handler's backoff.
 // The delay is limited to 7 days. It works wherever [Permanent] does. If an error has both marks, the outer one counts.
+//
+// If the handler has pass_rejected, as by default, later messages with the same key pass the delivery meanwhile, and
+// from the eleventh retry on the backoff applies if it is longer.
 func RetryAfter(after time.Duration, err error) error {
 	return handlererr.With(err, handlererr.Choice{Delay: max(after, time.Millisecond)})
 }

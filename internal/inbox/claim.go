@@ -165,6 +165,7 @@ type Result struct {
 	Cause          FailureCause  // the facts that Error states
 	Uncounted      bool          // for VerdictRetry: don't use up a retry; the handler is at fault, not the message
 	Excused        bool          // for VerdictRetry: added slots may be the cause, so the delivery stays untried
+	OthersFail     bool          // for VerdictRetry: other keys fail too, and the handler accepts nothing
 	InOrder        InOrder       // for VerdictDone: stored to detect late arrivals; zero if those are ignored
 	AskedFor       time.Duration // the part of Delay that the handler has asked for, as with Retry-After
 	Unreached      bool          // no connection was established, so the handler hasn't seen the message

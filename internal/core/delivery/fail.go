@@ -85,7 +85,7 @@ func (s *Store) failedArgs(owner string, results []inbox.Result) pgx.StrictNamed
 	args["delays"] = pg.Column(results, func(r *inbox.Result) time.Duration {
 		return retries.Delay(s.Snapshot().Handler(r.Handler), r)
 	})
-	args["failures"] = pg.Column(results, func(r *inbox.Result) string { return string(retries.Classify(r)) })
+	args["failures"] = pg.Column(results, func(r *inbox.Result) string { return string(retries.Stored(r)) })
 	args["asked"] = pg.Column(results, func(r *inbox.Result) *time.Duration {
 		if d, asked := retries.AskedFor(r, s.passesRejected(r.Handler)); asked {
 			return &d

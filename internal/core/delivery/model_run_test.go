@@ -88,7 +88,7 @@ UPDATE handler
 SET message_types = ARRAY [name, 'all'], max_retry_count = $2, ordering = CASE WHEN $3 THEN 'key' ELSE 'none' END,
     when_parked = CASE WHEN $4 THEN 'block' ELSE 'skip' END, delay = CASE WHEN $5 THEN interval '1 h' ELSE '0' END,
     latest_only = $6, pass_rejected = $7, backoff_cap = '1 h'
-WHERE id = $1`, h.id, modelMaxRetries, h.ordered, h.blocks, h.delayed, h.latestOnly, h.passes)
+WHERE id = $1`, h.id, h.maxRetries(), h.ordered, h.blocks, h.delayed, h.latestOnly, h.passes)
 	}
 	db.Exec(t, `
 CREATE FUNCTION crash() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'a crash'; END $$;

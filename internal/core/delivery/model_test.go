@@ -10,7 +10,13 @@ import (
 // This file is docs/design/states.md as a program, without SQL and without a table of lanes. The numbers are those of
 // the transitions there. TestModel compares PostgreSQL with it.
 
-const modelMaxRetries = 1
+// maxRetries is 1, so that deliveries are soon parked. Some handlers with pass_rejected have enough for extra attempts.
+func (h *modelHandler) maxRetries() int {
+	if h.passes && !h.blocks {
+		return 10
+	}
+	return 1
+}
 
 type model struct {
 	now        int // advances with each step
@@ -263,7 +269,7 @@ func (m *model) report(c *modelClaim, r inbox.Result) bool {
 func (m *model) fail(d *modelDelivery, r inbox.Result, retried, parked string) string {
 	d.attempts++
 	d.hasFailed, d.failedAgain, r.Uncounted = true, d.hasFailed, r.Uncounted || d.early
-	if r.Verdict == inbox.VerdictPermanent || (d.retries == modelMaxRetries && !r.Uncounted) {
+	if r.Verdict == inbox.VerdictPermanent || (d.retries == d.handler.maxRetries() && !r.Uncounted) {
 		d.status = inbox.ManualRequired
 		return parked
 	}

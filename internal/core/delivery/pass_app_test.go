@@ -28,6 +28,8 @@ type passingApp struct {
 	stale    int // the number of further answers that fail anyway
 
 	breakerOpen bool // failures use up no retry
+	othersFail  bool // as a processor would find
+	maxRetries  int  // 100 if 0
 	unreported  bool // results don't reach handler_activity
 
 	names            map[int64]string
@@ -73,7 +75,9 @@ func (a *passingApp) store(names ...string) {
 			m = a.NewMessage(name)
 		}
 		m.MessageType = cmp.Or(map[byte]string{'?': "unknown", '~': "ignored"}[name[len(name)-1]], "paid")
-		m.Routes[0].MaxRetryCount, m.Routes[0].LatestOnly, m.EventTime = 36, a.latestOnly, a.eventTime
+		m.Routes[0].MaxRetryCount = cmp.Or(a.maxRetries, 100)
+		m.Routes[0].LatestOnly = a.latestOnly
+		m.EventTime = a.eventTime
 		if strings.HasSuffix(name, "#") {
 			m.Routes[0].Stopped = "it takes too long"
 		}
@@ -140,6 +144,7 @@ func (a *passingApp) answer(c inbox.Claim) inbox.Result {
 	name, r := a.names[c.Message], storetest.Failed(c)
 	a.runs[name]++
 	r.Uncounted = a.breakerOpen
+	r.OthersFail = a.othersFail
 	r.Delay = max(a.backoff.Delay(c.RetryCount), a.askedFor)
 	switch {
 	case a.outage < 0:

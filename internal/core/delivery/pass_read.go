@@ -42,8 +42,9 @@ const (
             ORDER BY ordering_key, id LIMIT (SELECT @scan::integer)
         ) AS d
     ) AS d
-    WHERE NOT (` + hasFailed + `) OR asked_until IS NOT NULL AND last_failure = ANY (@answers::text[])
-       OR scanned = @scan LIMIT 2`
+    WHERE NOT (` + hasFailed + `) OR scanned = @scan
+       OR last_response_status = 429 AND last_failure = ANY (@answers::text[]) AND retry_count <= @throttled_retries
+    LIMIT 2`
 
 	// oldestAndNext reads the failed deliveries at the lane's start, after the passed ones, and after the one whose
 	// attempt has ended.
@@ -117,6 +118,7 @@ func readFacts(ctx context.Context, tx pgx.Tx, handlers []int64, lanes []*stored
 	f := &ruleFacts{lanes: lanes}
 	args := pg.LaneArgs(pg.Column(lanes, func(l **storedLane) inbox.Lane { return (*l).Lane }))
 	args["scan"] = laneScan
+	args["throttled_retries"] = retries.ThrottledRetries
 	args["answers"] = pg.Column(retries.Answers, func(f *retries.Failure) string { return string(*f) })
 	args["ended"] = pg.Column(lanes, func(l **storedLane) int64 { return pg.OrZero((*l).ended).ID })
 

@@ -34,36 +34,38 @@ const (
 // ruleRow is a stored delivery, with what the rules of internal/core/retries need of it.
 type ruleRow struct {
 	retries.Delivery
-	status                    inbox.Status
-	claimSeq                  int64
-	retryCount, maxRetryCount int
-	nextAttempt               time.Time // zero unless it is PENDING, FAILED or PROCESSING
-	resumeAt, notBefore       time.Time
-	lastClass                 inbox.Class
-	lastStatus                int64
-	seen, probe               bool
+	status              inbox.Status
+	claimSeq            int64
+	maxRetryCount       int
+	nextAttempt         time.Time // zero unless it is PENDING, FAILED or PROCESSING
+	resumeAt, notBefore time.Time
+	lastClass           inbox.Class
+	lastStatus          zeronull.Int4
+	seen, probe         bool
 }
 
 // fields returns the targets for rowColumns. The caller must call complete after the scan.
 func (r *ruleRow) fields() []any {
 	return []any{
-		&r.ID, &r.status, &r.claimSeq, &r.retryCount, &r.maxRetryCount,
+		&r.ID, &r.status, &r.claimSeq, &r.RetryCount, &r.maxRetryCount,
 		pg.Nullable(&r.nextAttempt), pg.Nullable(&r.resumeAt), pg.Nullable(&r.notBefore), &r.seen, &r.Woken,
 		pg.Nullable(&r.FirstFailed), pg.Nullable(&r.LastFailed), (*zeronull.Text)(&r.Failure),
-		pg.Nullable(&r.AskedUntil), (*zeronull.Text)(&r.lastClass), (*zeronull.Int8)(&r.lastStatus), &r.probe,
+		pg.Nullable(&r.AskedUntil), (*zeronull.Text)(&r.lastClass), &r.lastStatus, &r.probe,
 		&r.IsReplay, &r.Outdated,
 	}
 }
 
 // complete returns the row with the fields that follow from its columns.
 func (r ruleRow) complete() ruleRow {
+	r.LastStatus = int(r.lastStatus)
+	r.FewRetries = r.maxRetryCount < retries.FewestForExtra
 	r.Due = instant.Latest(r.resumeAt, r.notBefore)
 	if r.resumeAt.IsZero() && r.status != inbox.Waiting {
 		r.Due = r.nextAttempt
 	}
 
 	if r.Failure == "" && r.lastClass != "" { // an earlier release has recorded the failure
-		result := &inbox.Result{Verdict: inbox.VerdictRetry, Class: r.lastClass, ResponseStatus: int(r.lastStatus)}
+		result := &inbox.Result{Verdict: inbox.VerdictRetry, Class: r.lastClass, ResponseStatus: r.LastStatus}
 		r.Failure = retries.Classify(result)
 		if _, asked := retries.AskedFor(result, false); asked {
 			r.AskedUntil = r.Due

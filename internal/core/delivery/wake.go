@@ -15,7 +15,7 @@ import (
 )
 
 // wakeDeliveries makes failed deliveries due now, or after their lane's spacing. With pass_rejected, the attempt is an
-// early one. A delivery that waits in its lane is only marked, and the lane is reviewed.
+// early one, unless the delivery has few retries. One that waits in its lane is only marked, and the lane is reviewed.
 const wakeDeliveries = `
 WITH chosen AS MATERIALIZED (
     SELECT d.* FROM unnest((SELECT @ids::bigint[]), (SELECT @seqs::bigint[])) AS g (id, claim_seq)
@@ -31,7 +31,8 @@ WITH chosen AS MATERIALIZED (
     WHERE c.status = 'WAITING'
 ), marked AS (` + markLanes + `
 ), locked AS MATERIALIZED (
-    SELECT d.id, d.handler_id, (SELECT pass_rejected FROM handler WHERE id = @handler) AS early,
+    SELECT d.id, d.handler_id,
+           (SELECT pass_rejected FROM handler WHERE id = @handler) AND d.max_retry_count >= @fewest AS early,
            greatest(now(), ` + pg.SpacedUntil + `) AS due
     FROM (SELECT id, status FROM chosen WHERE status = 'FAILED' UNION SELECT id, 'WAITING' FROM lanes) AS w
     CROSS JOIN LATERAL (
@@ -61,7 +62,7 @@ func wake(ctx context.Context, pool pg.Pool, handler int64, rows []ruleRow) (n i
 	err = pg.KeepPlans(ctx, pool, func(batch *pgx.Batch) {
 		batch.Queue(wakeDeliveries, pgx.StrictNamedArgs{
 			"handler": handler, "ids": pg.Column(rows, func(r *ruleRow) int64 { return r.ID }),
-			"seqs": pg.Column(rows, func(r *ruleRow) int64 { return r.claimSeq }),
+			"seqs": pg.Column(rows, func(r *ruleRow) int64 { return r.claimSeq }), "fewest": retries.FewestForExtra,
 		}).Exec(func(tag pgconn.CommandTag) error {
 			n = int(tag.RowsAffected())
 			return nil
@@ -121,9 +122,9 @@ func Hasten(
 
 	rows = slices.DeleteFunc(rows, func(r ruleRow) bool {
 		isChallenge := r.lastClass == inbox.ClassConnection // its status is the firewall's
-		blamesMessage := !isChallenge && slices.Contains(except, int(r.lastStatus))
+		blamesMessage := !isChallenge && slices.Contains(except, r.LastStatus)
 		return r.status != inbox.Failed || blamesMessage ||
-			!retries.WaitsForHandler(&r.Delivery, r.retryCount, r.maxRetryCount, now)
+			!retries.WaitsForHandler(&r.Delivery, r.maxRetryCount, now)
 	})
 	if err == nil {
 		_, err = wake(ctx, pool, handler, rows[:min(most, len(rows))])

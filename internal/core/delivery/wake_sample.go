@@ -59,7 +59,7 @@ FROM locked AS g WHERE d.id = ANY (ARRAY [g.id]) AND d.handler_id = g.handler_id
 func findRested(ctx context.Context, pool pg.Pool, handler int64, page int) ([]ruleRow, error) {
 	args := pgx.StrictNamedArgs{"rest": retries.Rest, "page": page}
 	_, rows, _, err := readWakeable(ctx, pool, handler, readRested, args)
-	return rows, err
+	return slices.DeleteFunc(rows, func(r ruleRow) bool { return !r.GetsExtraAttempts() }), err
 }
 
 // wakeLatest wakes the rested deliveries that have failed last. They are the likeliest to be accepted now.

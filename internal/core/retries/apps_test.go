@@ -49,6 +49,7 @@ type scenario struct {
 	status     int           // of an outage
 	failsAfter time.Duration // in an outage
 	retryAfter time.Duration
+	retryAt    time.Duration // if set, each failure names the time of its next attempt, as receiver.RetryAfter does
 	failing    float64       // the share of requests that fail at random
 	work       time.Duration // for each event; if set, the app has one worker
 	busyFor    time.Duration // that worker begins with other work, such as the requests of another instance
@@ -69,6 +70,7 @@ type scenario struct {
 	// The set-up of inboxd.
 	furtherInstances        int
 	maxConcurrency          int
+	fewRetries              int // the max_retry_count, unless 0
 	withoutKeys, latestOnly bool
 }
 
@@ -214,6 +216,10 @@ func (w *world) call(e *event, then func(inbox.Result)) {
 	case status == 200:
 		r.Verdict = inbox.VerdictDone
 		r.Class = ""
+	case w.retryAt > 0:
+		r.Class = inbox.ClassResult
+		r.AskedFor = w.retryAt
+		w.askedUntil[e] = w.now + r.Duration + w.retryAt
 	case status == w.status && w.retryAfter > 0:
 		r.AskedFor = w.retryAfter
 		w.askedUntil[e] = w.now + r.Duration + w.retryAfter

@@ -2,6 +2,7 @@ package retries
 
 import (
 	"cmp"
+	"net/http"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/lib/instant"
@@ -9,6 +10,10 @@ import (
 
 // This file works out when each delivery of a lane may be sent. It walks the lane from the oldest delivery on. Each
 // failed delivery adds conditions for those behind it: its grace period (grace.go), and its check (checks.go).
+
+// ThrottledRetries is for how many retries a delivery that gets 429 holds up its lane. With the default backoff, that
+// is 27 hours. A lower number would break the order at a quota per day.
+const ThrottledRetries = 36
 
 // candidate is a delivery that its lane could send, with the conditions for that.
 type candidate struct {
@@ -43,6 +48,12 @@ type barrier struct {
 
 	// These keep the order among the deliveries that have been passed. See keepPassedInOrder.
 	passedNotBefore, failedTogetherNotBefore time.Time
+}
+
+// waitUntil makes all later deliveries wait.
+func (b *barrier) waitUntil(t time.Time) {
+	b.firstAttempt.waitUntil(t)
+	b.retry.waitUntil(t)
 }
 
 // candidates returns the lane's deliveries up to the first that can't be passed. Those up to the number checkedUpTo
@@ -86,11 +97,10 @@ func (l *Lane) candidateAt(h *Handler, i int, b *barrier) candidate {
 }
 
 // IsBlockedBy reports whether nothing may pass the delivery. That is so if it hasn't failed yet, or if the handler has
-// asked for a later attempt, as with 429. A rate limiter accepts whichever message comes at the right moment, so
-// passing would break the order.
+// answered 429. A rate limiter accepts whichever message comes at the right moment, so passing would break the order.
 func (l *Lane) IsBlockedBy(d *Delivery) bool {
-	askedToWait := !d.AskedUntil.IsZero() && d.Failure.IsAnswer()
-	return !d.HasFailed() || (askedToWait && !l.wasPassed(d))
+	throttled := d.LastStatus == http.StatusTooManyRequests && d.Failure.IsAnswer() && d.RetryCount <= ThrottledRetries
+	return !d.HasFailed() || (throttled && !l.wasPassed(d))
 }
 
 // countsAsFirstAttempt reports whether d gets the milder conditions. A young retry gets them too, if the handler has
@@ -110,7 +120,7 @@ func (d *Delivery) waitsForAcceptance(h *Handler) bool {
 // due returns when a delivery should be sent, if nothing were ahead of it.
 func (l *Lane) due(h *Handler, d *Delivery) time.Time {
 	switch again := d.LastFailed.Add(retryAfterRecovery); {
-	case !d.HasFailed(), d.Outdated:
+	case !d.HasFailed(), !d.GetsExtraAttempts():
 		return d.Due
 	case d.Woken:
 		return d.AskedUntil // zero means now

@@ -53,13 +53,13 @@ func (l *Lane) checkableAt(h *Handler, d *Delivery) time.Time {
 	return instant.Earliest(d.Due, d.pausedUntil(h))
 }
 
-// addCheck decides what d requires of the deliveries behind it. A time that the handler has asked for extends d's
-// pause, and even a first attempt waits for that time unless d has been passed. The rows follow the cases of the
-// switch:
+// addCheck decides what d requires of the deliveries behind it. d's pause lasts at least until its earliest attempt,
+// and in the last two rows even a first attempt waits for that time. The rows follow the cases of the switch:
 //
 //	d                                       a first attempt behind it         a retry behind it
 //	can be checked now                      follows the check                 follows the check
 //	pauses, and has been passed before      passes unchecked                  passes unchecked
+//	is put off                              passes unchecked                  passes unchecked
 //	pauses, and an outage is the likely     waits for the pause, up to two    waits for the pause, and
 //	cause of its failure                    minutes, and follows the check    follows the check
 //	pauses otherwise                        passes unchecked                  waits for the pause, and
@@ -68,19 +68,31 @@ func (l *Lane) checkableAt(h *Handler, d *Delivery) time.Time {
 // A retry that waits gets its check when the lane is planned again, because the first row applies then.
 // keepPassedInOrder makes an exception to the second row.
 func (l *Lane) addCheck(h *Handler, d *Delivery, b *barrier, now time.Time) {
-	switch checkAt := instant.Latest(l.checkableAt(h, d), d.AskedUntil); {
+	switch checkAt := instant.Latest(l.checkableAt(h, d), d.earliestAttempt()); {
 	case !checkAt.After(now):
 		b.firstAttempt.requireCheck(d, checkAt)
 		b.retry.requireCheck(d, checkAt)
 	case l.wasPassed(d): // it may always fail, and its pause may last for hours
+	case l.isPutOff(h, d, now):
+		if !d.Failure.IsAnswer() { // the Retry-After of a 503 is for all messages
+			b.waitUntil(d.AskedUntil)
+		}
 	case l.waitsForOutage(d), l.mayBeShortOutage(d):
 		earlyCheckAt := instant.Earliest(checkAt, d.LastFailed.Add(longestWaitForCheck))
-		b.firstAttempt.requireCheck(d, instant.Latest(earlyCheckAt, d.AskedUntil))
+		b.firstAttempt.requireCheck(d, instant.Latest(earlyCheckAt, d.earliestAttempt()))
 		b.retry.waitUntil(checkAt)
 	default:
-		b.firstAttempt.waitUntil(d.AskedUntil)
+		b.firstAttempt.waitUntil(d.earliestAttempt())
 		b.retry.waitUntil(checkAt)
 	}
+}
+
+// isPutOff reports whether d can't be checked soon, for a reason that concerns only itself: the handler has named a
+// time for it, or it has few retries. An attempt that is due just after the grace period still serves as its check.
+func (l *Lane) isPutOff(h *Handler, d *Delivery, now time.Time) bool {
+	concernsOnlyItself := d.Failure.IsAnswer() || (d.FewRetries && !l.waitsForOutage(d))
+	soon := l.graceEnds(h, d).Add(shortestPause)
+	return concernsOnlyItself && d.earliestAttempt().After(instant.Latest(now, soon))
 }
 
 // waitsForOutage reports whether d has failed only because the handler is down, as far as inboxd knows. It is never

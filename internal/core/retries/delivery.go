@@ -2,6 +2,10 @@ package retries
 
 import "time"
 
+// FewestForExtra is the lowest max_retry_count with which a delivery gets extra attempts and excused failures. An
+// operator who sets a lower one wants to limit the calls, as for an app that mails the customer before it fails.
+const FewestForExtra = 10
+
 // Delivery is an unfinished delivery.
 type Delivery struct {
 	ID       int64
@@ -13,14 +17,29 @@ type Delivery struct {
 	// delivery, inboxd must send the newer state again. So the delivery gets no extra attempts.
 	Outdated bool
 
+	FewRetries bool // its max_retry_count is below FewestForExtra
+
 	// These are zero until it fails.
 	FirstFailed, LastFailed time.Time
 	Failure                 Failure   // the kind of its latest failure
 	AskedUntil              time.Time // zero unless the handler has asked inboxd to wait
+	LastStatus              int       // of the latest answer; 0 if there was none
+	RetryCount              int       // the retries that have been used up or scheduled
 }
 
 // HasFailed reports whether an attempt has failed since the delivery was created, or retried by an operator.
 func (d *Delivery) HasFailed() bool { return !d.FirstFailed.IsZero() }
+
+// GetsExtraAttempts reports whether the delivery may be sent before its next regular attempt.
+func (d *Delivery) GetsExtraAttempts() bool { return !d.Outdated && !d.FewRetries }
+
+// earliestAttempt returns the time before which a failed delivery isn't sent, not even as a check.
+func (d *Delivery) earliestAttempt() time.Time {
+	if d.FewRetries {
+		return d.Due
+	}
+	return d.AskedUntil
+}
 
 // failingFor returns the time from the first failure to the latest.
 func (d *Delivery) failingFor() time.Duration { return d.LastFailed.Sub(d.FirstFailed) }

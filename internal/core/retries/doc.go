@@ -34,6 +34,10 @@
 //	later The app is fixed, and accepts a retry or a sample of message 1.       early.go, handler.go
 //	      That wakes the handler's other failed deliveries.
 //
+// Two things change that. If other keys fail too and nothing is accepted, the grace period is 45 s (outage.go). And a
+// delivery that can't be sent soon, because the handler has named a time or it has few retries, is passed without a
+// check (checks.go).
+//
 // # A key that has fallen behind
 //
 // After an acceptance, a lane with a backlog waits for its [Spacing], so that an app which answers first has time for

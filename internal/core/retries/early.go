@@ -38,6 +38,10 @@ const (
 	// message would wait longer until its failures count. With a shorter one, the app's limit is more likely to be met
 	// again.
 	afterFirstExcuse = time.Second
+
+	// retriesAsAsked is how many retries come at the time that the handler has named, even if the backoff is longer.
+	// Otherwise a delay of 3 s would use up 100 retries in five minutes.
+	retriesAsAsked = 10
 )
 
 // pause returns how long a delivery gets no extra attempt after a failure. If it has been failing for 6 minutes, it
@@ -57,7 +61,7 @@ func (d *Delivery) pausedUntil(h *Handler) time.Time {
 	return d.LastFailed.Add(pause(d.Failure, d.failingFor()))
 }
 
-// MayWake reports whether a failed delivery may get an extra attempt now.
+// MayWake reports whether a failed delivery may be sent now, before its retry is due.
 func (d *Delivery) MayWake(h *Handler, now time.Time) bool {
 	return !d.Outdated && !instant.Latest(d.pausedUntil(h), d.AskedUntil).After(now)
 }
@@ -66,14 +70,17 @@ func (d *Delivery) MayWake(h *Handler, now time.Time) bool {
 // backoff or from the handler's answer. h is nil if the handler was deleted.
 func Delay(h *inbox.Handler, r *inbox.Result) time.Duration {
 	failure := Classify(r)
-	switch asked, _ := AskedFor(r, true); {
+	passes := h != nil && h.PassRejected
+	switch asked, hasAsked := AskedFor(r, true); {
 	case r.Excused && r.WasExcused:
 		return max(asked, shortestPause)
 	case r.Excused:
 		return max(asked, afterFirstExcuse)
-	case h != nil && h.PassRejected && r.Uncounted && failure.BlamesHandler(true):
+	case passes && r.Uncounted && failure.BlamesHandler(true):
 		// A failure at an open breaker uses up no retry, so the backoff doesn't grow. The pause grows in its place.
 		return max(r.Delay, min(pause(failure, r.FailingFor+r.Duration), h.Backoff.Cap))
+	case passes && hasAsked && r.RetryCount >= retriesAsAsked:
+		return max(r.Delay, h.Backoff.Delay(r.RetryCount))
 	}
 	return r.Delay
 }
@@ -91,6 +98,6 @@ func Samples(wakeable []Delivery) []int64 {
 
 // WaitsForHandler reports whether a failed delivery is retried as soon as its handler's breaker closes. One that has
 // used half of its retries isn't, because it may be the message that keeps opening the breaker.
-func WaitsForHandler(d *Delivery, retryCount, maxRetryCount int, now time.Time) bool {
-	return d.Failure.BlamesHandler(false) && !d.AskedUntil.After(now) && 2*(retryCount-1) < maxRetryCount
+func WaitsForHandler(d *Delivery, maxRetryCount int, now time.Time) bool {
+	return d.Failure.BlamesHandler(false) && !d.AskedUntil.After(now) && 2*(d.RetryCount-1) < maxRetryCount
 }

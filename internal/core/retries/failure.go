@@ -17,6 +17,7 @@ const (
 	BadMessage  Failure = "bad_message" // the handler's answer blames the message, as with 422
 	Rejected    Failure = "rejected"    // the handler's own code has failed, as with 500, on this message or on all
 	Busy        Failure = "busy"        // the handler has answered that it can't take the message now, as with 429
+	Widespread  Failure = "widespread"  // one of those three while other keys fail too; only Stored returns it
 	Unanswered  Failure = "unanswered"  // a broken connection, or a proxy's answer: a redirect, a challenge, 502 or higher
 	Down        Failure = "down"        // like Unanswered, while the handler is known to be down, as at an open breaker
 	TimedOut    Failure = "timed_out"   // no answer came within the timeout; the handler may still run the message
@@ -56,8 +57,17 @@ func Classify(r *inbox.Result) Failure {
 	return Unanswered
 }
 
+// Stored returns the kind that is stored with the delivery.
+func Stored(r *inbox.Result) Failure {
+	failure := Classify(r)
+	if r.OthersFail && failure.IsAnswer() {
+		return Widespread
+	}
+	return failure
+}
+
 // Answers are the failures that come from the handler's own code.
-var Answers = []Failure{BadMessage, Rejected, Busy}
+var Answers = []Failure{BadMessage, Rejected, Busy, Widespread}
 
 // IsAnswer reports whether the failure is the answer of the handler's own code.
 func (f Failure) IsAnswer() bool { return slices.Contains(Answers, f) }

@@ -10,8 +10,9 @@ import (
 
 const (
 	// Grace is how long a lane must have been failing before a later delivery may pass. After an answer of the
-	// handler's own code, Handler.PassAfter applies instead. With a shorter time, a restart of the app or a few random
-	// failures would break the order. With a longer one, good messages would wait longer behind a bad one.
+	// handler's own code that isn't Widespread, Handler.PassAfter applies instead. With a shorter time, a restart of the
+	// app or a few random failures would break the order. With a longer one, good messages would wait longer behind a
+	// bad one.
 	//
 	// Whatever PassAfter is, Grace also separates a brief failure from a lasting one: in mayBeShortOutage,
 	// failedWithOldest, hasYoungRetry and hadFailedLong.
@@ -37,8 +38,7 @@ func (l *Lane) addGrace(h *Handler, d *Delivery, b *barrier) {
 	if d.Failure == Unreachable {
 		until = instant.Latest(until, d.LastFailed.Add(askAgainAfter))
 	}
-	b.firstAttempt.waitUntil(until)
-	b.retry.waitUntil(until)
+	b.waitUntil(until)
 }
 
 // graceEnds returns when later deliveries may pass a failed one. The time counts from the lane's first failure, and not
@@ -48,7 +48,7 @@ func (l *Lane) graceEnds(h *Handler, d *Delivery) time.Time {
 		return time.Time{}
 	}
 	grace := Grace + l.spacedSince(l.firstFailed())
-	if d.Failure.IsAnswer() {
+	if d.Failure.IsAnswer() && d.Failure != Widespread {
 		grace = h.PassAfter
 	}
 	afterRecovery := h.RecoveredAt.Add(Grace + l.spacedSince(h.RecoveredAt))

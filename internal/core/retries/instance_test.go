@@ -3,6 +3,7 @@ package retries_test
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/core/retries"
@@ -13,7 +14,7 @@ import (
 // breaker's counter, and takes each decision from the package.
 
 const (
-	maxRetries      = 36
+	maxRetries      = 100
 	breakerFailures = 10
 	breakerPause    = 30 * time.Second
 	storing         = 20 * time.Millisecond // from an answer to the lane's next request
@@ -48,17 +49,16 @@ func (l *lane) inSeries() bool { return l.sending || !l.plan.ProbeUntil.IsZero()
 // installation is what the database has.
 type installation struct {
 	*world
-	handler    retries.Handler
-	settings   inbox.Handler
-	messages   []*event // by number
-	laneOf     []*lane  // by number; a message without a key is alone in its lane
-	retryCount map[int64]int
-	byKey      map[int]*lane
-	lanes      []*lane // those that aren't empty
-	ready      []*lane // those whose head is due, earliest first
-	instances  []*instance
-	ticking    bool
-	trialAt    time.Duration
+	handler   retries.Handler
+	settings  inbox.Handler
+	messages  []*event // by number
+	laneOf    []*lane  // by number; a message without a key is alone in its lane
+	byKey     map[int]*lane
+	lanes     []*lane // those that aren't empty
+	ready     []*lane // those whose head is due, earliest first
+	instances []*instance
+	ticking   bool
+	trialAt   time.Duration
 }
 
 // instance is what each process has for itself.
@@ -66,6 +66,7 @@ type instance struct {
 	*installation
 	limit          retries.Limit
 	rise           retries.Rise
+	outage         retries.Outage
 	inFlight       int
 	failures       int // consecutive; the breaker is open from breakerFailures on
 	untriedAt      time.Duration
@@ -74,7 +75,7 @@ type instance struct {
 
 func (w *world) runInboxd() outcome {
 	in := &installation{
-		world: w, messages: []*event{nil}, laneOf: []*lane{nil}, retryCount: map[int64]int{}, byKey: map[int]*lane{},
+		world: w, messages: []*event{nil}, laneOf: []*lane{nil}, byKey: map[int]*lane{},
 		handler: retries.Handler{PassAfter: w.passAfter}, settings: *connected,
 	}
 	in.settings.MaxConcurrency = w.maxConcurrency
@@ -85,13 +86,16 @@ func (w *world) runInboxd() outcome {
 	return w.run(in.receive)
 }
 
+func (in *installation) maxRetries() int { return cmp.Or(in.fewRetries, maxRetries) }
+
 func (in *installation) receive(e *event) {
 	l := in.byKey[e.key]
 	if l == nil || len(l.Deliveries) == 0 || in.withoutKeys {
 		l = &lane{}
 		in.byKey[e.key], in.lanes = l, append(in.lanes, l)
 	}
-	l.Deliveries = append(l.Deliveries, retries.Delivery{ID: int64(len(in.messages))})
+	fewRetries := in.maxRetries() < retries.FewestForExtra
+	l.Deliveries = append(l.Deliveries, retries.Delivery{ID: int64(len(in.messages)), FewRetries: fewRetries})
 	in.messages, in.laneOf = append(in.messages, e), append(in.laneOf, l)
 	if len(l.Deliveries) == 1 {
 		in.review(l)
@@ -215,12 +219,19 @@ func (in *instance) send(l *lane) {
 	l.version++
 	in.inFlight++
 	request := in.rise.Send(&in.settings, in.time())
+	claim := inbox.Claim{
+		Message: a.ID, RetryCount: a.RetryCount, MaxRetryCount: in.maxRetries(), Early: early, FailingFor: failingFor,
+	}
+	if !in.withoutKeys {
+		claim.OrderingKey = strconv.Itoa(in.messages[a.ID].key)
+	}
+	othersFail := in.outage.OthersFail(&claim, in.time())
 	in.call(in.messages[a.ID], func(r inbox.Result) {
 		a.Ended = in.time()
-		r.Message = a.ID
-		r.Early = early
-		r.RetryCount = in.retryCount[a.ID]
-		r.FailingFor, r.Uncounted = failingFor, wasOpen && retries.Classify(&r).BlamesHandler(true)
+		r.Claim = claim
+		r.OthersFail = othersFail
+		r.Uncounted = wasOpen && retries.Classify(&r).BlamesHandler(true)
+		in.outage.Observe(&r, in.time())
 		in.limit.Observe(connected, &r, in.inFlight > 1, in.time())
 		r.Ended = in.time()
 		r.ProbeUntil, r.WasExcused = plan.ProbeUntil, !a.HasFailed() && a.Failure != ""
@@ -268,9 +279,12 @@ func (in *installation) hasten(most int) {
 	for _, l := range in.lanes {
 		d, now := &l.Deliveries[0], in.time()
 		waits := !d.FirstFailed.IsZero() && !l.inSeries() && l.plan.At.After(now)
-		if most > 0 && waits && retries.WaitsForHandler(d, in.retryCount[d.ID], maxRetries, now) &&
+		if most > 0 && waits && retries.WaitsForHandler(d, in.maxRetries(), now) &&
 			d.MayWake(&in.handler, now) {
 			most--
+			if d.FewRetries {
+				d.Due = now
+			}
 			in.wake(*d)
 		}
 	}
@@ -299,7 +313,7 @@ func (in *installation) record(l *lane, a *retries.Attempt, r *inbox.Result) {
 		d := l.delivery(a.ID)
 		d.Due, d.Failure = now.Add(retries.Delay(connected, r)), retries.Classify(r)
 		in.review(l)
-	case r.RetryCount >= maxRetries && !r.Early && !r.Uncounted: // parked
+	case r.RetryCount >= r.MaxRetryCount && !r.Early && !r.Uncounted: // parked
 		in.finish(l, a.ID)
 		in.review(l)
 	default:
@@ -347,10 +361,14 @@ func (in *installation) finish(l *lane, id int64) {
 
 func (in *installation) fail(d *retries.Delivery, r *inbox.Result) {
 	now := in.time()
-	d.FirstFailed, d.LastFailed, d.Failure = cmp.Or(d.FirstFailed, now), now, retries.Classify(r)
+	d.FirstFailed, d.LastFailed, d.Failure = cmp.Or(d.FirstFailed, now), now, retries.Stored(r)
+	d.LastStatus = r.ResponseStatus
 	d.Woken = false
 	d.AskedUntil = time.Time{}
 	r.Delay = max(r.AskedFor, time.Duration(float64(connected.Backoff.Delay(r.RetryCount))*(1+in.chance.Float64()/5)))
+	if r.Class == inbox.ClassResult {
+		r.Delay = r.AskedFor
+	}
 	if asked, ok := retries.AskedFor(r, true); ok {
 		d.AskedUntil = now.Add(asked)
 	}
@@ -360,7 +378,7 @@ func (in *installation) fail(d *retries.Delivery, r *inbox.Result) {
 		d.Due = d.AskedUntil
 	}
 	if !r.Early && !r.Uncounted {
-		in.retryCount[d.ID]++
+		d.RetryCount++
 	}
 }
 
@@ -372,7 +390,7 @@ func (in *installation) rested() (list []retries.Delivery) {
 		for i := range l.Deliveries {
 			d := &l.Deliveries[i]
 			idle := !d.FirstFailed.IsZero() && !d.Woken && (!l.inSeries() || l.plan.Head != d.ID)
-			if idle && d.LastFailed.Before(before) && d.AskedUntil.Before(before) && d.MayWake(&in.handler, now) {
+			if idle && d.GetsExtraAttempts() && d.LastFailed.Before(before) && d.AskedUntil.Before(before) && d.MayWake(&in.handler, now) {
 				list = append(list, *d)
 			}
 		}

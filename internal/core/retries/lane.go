@@ -143,7 +143,9 @@ func (l *Lane) Accepted(a *Attempt) (passed bool) {
 	if passed {
 		l.PassedBy = max(l.PassedBy, a.ID)
 	}
-	next := slices.IndexFunc(l.Deliveries, func(d Delivery) bool { return d.ID > a.ID && d.HasFailed() && !d.Outdated })
+	next := slices.IndexFunc(l.Deliveries, func(d Delivery) bool {
+		return d.ID > a.ID && d.HasFailed() && d.GetsExtraAttempts()
+	})
 	if a.HasFailed() && next >= 0 {
 		l.Deliveries[next].Woken = true
 	}

@@ -115,6 +115,8 @@ func (l *lead) excuses(request Request, result *inbox.Result, now time.Time) boo
 	switch {
 	case !untried, result.Verdict != inbox.VerdictRetry, !mayBeALimit(result), asked > quotaPeriod:
 		return false
+	case result.MaxRetryCount < FewestForExtra:
+		return false
 	case handlerStatus(result) == http.StatusTooManyRequests:
 		return now.Sub(l.addedSlotUsedAt) < quotaPeriod
 	case result.WasExcused:

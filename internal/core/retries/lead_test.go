@@ -1,10 +1,12 @@
 package retries_test
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"testing"
 	"time"
 
+	"github.com/inboxd/inboxd/internal/core/retries"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -112,6 +114,7 @@ func TestWhichFailuresAreExcused(t *testing.T) {
 		"a refused connection":     {status: refused, want: true},
 		"a second failure":         {status: 500, claim: inbox.Claim{WasExcused: true}},
 		"a second 429":             {status: 429, claim: inbox.Claim{WasExcused: true}, after: 50 * time.Second, want: true},
+		"few retries":              {status: 500, claim: inbox.Claim{MaxRetryCount: 9}},
 		"a retry":                  {status: 500, claim: inbox.Claim{FailingFor: time.Hour}},
 		"a probe":                  {status: 500, claim: inbox.Claim{ProbeUntil: epoch}},
 		"an exception as 400":      {status: 400, want: true},
@@ -125,6 +128,7 @@ func TestWhichFailuresAreExcused(t *testing.T) {
 			result := failure(test.status)
 			b.paused = true
 			result.Claim = test.claim
+			result.MaxRetryCount = cmp.Or(test.claim.MaxRetryCount, retries.FewestForExtra)
 			result.AskedFor = test.asks
 			rise, now := &b.senders[0].rise, b.runFor(time.Second+test.after).time()
 			rise.Observe(&b.settings, rise.Send(&b.settings, now), result, now)

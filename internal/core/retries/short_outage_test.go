@@ -48,6 +48,41 @@ func testAShortOutage(t *testing.T, passAfter time.Duration) {
 	}
 }
 
+// TestAShortOutageWithSlowFailures: each failure takes 2 s, so some key's check is failing whenever the app returns.
+func TestAShortOutageWithSlowFailures(t *testing.T) {
+	t.Parallel()
+	for seed := *firstSeed; seed < *firstSeed+runsPerApp; seed++ {
+		s := &scenario{random: rand.New(rand.NewPCG(seed, 9)), furtherInstances: int(seed % 2), passAfter: soon}
+		s.down = 10 * time.Second
+		s.up = s.down + s.between(8*time.Second, 40*time.Second)
+		s.status = 500
+		s.failsAfter = 2 * time.Second
+		for n := range int(3 * s.up.Seconds()) {
+			s.events = append(s.events, &event{at: time.Duration(n) * time.Second / 3, key: s.random.IntN(15), version: n})
+		}
+		w := newWorld(s, seed)
+		if o := w.runInboxd(); o.missing+w.outOfOrder > 0 || o.afterRecovery > time.Minute {
+			t.Errorf("seed %d: %d missing, %d out of order, %s", seed, o.missing, w.outOfOrder, o.String())
+		}
+	}
+}
+
+// TestSeveralRejectedKeysAtAWorkingApp: each checkout comes just after its invoice, which the app rejects until then.
+func TestSeveralRejectedKeysAtAWorkingApp(t *testing.T) {
+	t.Parallel()
+	s := &scenario{random: rand.New(rand.NewPCG(*firstSeed, 10)), passAfter: soon}
+	for n := range 200 {
+		at := time.Duration(n) * time.Second / 2
+		checkout := &event{at: at + time.Second, key: n, kind: "created"}
+		invoice := &event{at: at, key: n, version: 1, parent: checkout}
+		s.events = append(s.events, checkout, invoice, &event{at: at, key: 1000 + n})
+	}
+	s.sort()
+	if o := newWorld(s, *firstSeed).runInboxd(); o.missing > 0 || o.behindBad > 7*time.Second {
+		t.Errorf("%d missing, %s", o.missing, o.String())
+	}
+}
+
 // TestTheWaitBehindARejectedEvent limits what the checks for a short outage cost an app that works.
 func TestTheWaitBehindARejectedEvent(t *testing.T) {
 	t.Parallel()
