@@ -259,6 +259,15 @@ groups:
             Deliveries wait, and resume automatically when the handler recovers. No action is needed in inboxd. To see
             why the breaker opened, run `inboxd handlers get {{ $labels.handler }}`.
 
+      - alert: InboxdKeepsFailing
+        expr: max without (instance, pod, kind, severity) (inboxd_finding{kind="deliveries_keep_failing"})
+        labels: {severity: warning}
+        annotations:
+          summary: "Deliveries to {{ $labels.handler }} have failed for over 27 hours"
+          description: >-
+            inboxd still retries them, and parks them when their retries are used up. To see their error, run
+            `inboxd doctor`. After you fix the cause, run `inboxd replay --failed --handler {{ $labels.handler }}`.
+
       - alert: InboxdParked
         expr: max without (instance, pod) (inboxd_parked) > 0
         labels: {severity: warning}

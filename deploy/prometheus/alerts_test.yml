@@ -307,6 +307,18 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="InboxdBreakerOpen", alertstate="firing", job="inboxd", severity="warning", handler="books"}', value: 1}
 
+  - name: InboxdKeepsFailing
+    interval: 1m
+    input_series:
+      - {series: 'inboxd_finding{job="inboxd", instance="a", handler="books", kind="deliveries_keep_failing", severity="error"}', values: _x10 1x10}
+      - {series: 'inboxd_finding{job="inboxd", instance="a", handler="mail", kind="retry_late", severity="warning"}', values: 1x20}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="InboxdKeepsFailing", alertstate="firing"}', eval_time: 9m}
+      - expr: ALERTS{alertname="InboxdKeepsFailing", alertstate="firing"}
+        eval_time: 11m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="InboxdKeepsFailing", alertstate="firing", job="inboxd", severity="warning", handler="books"}', value: 1}
+
   - name: InboxdParked
     interval: 1m
     input_series:

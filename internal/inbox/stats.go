@@ -58,6 +58,9 @@ type HandlerStats struct {
 	ExpiredLease Count        // deliveries that are still PROCESSING well after their lease expired
 	OpenBreaker  *OpenBreaker // nil unless the breaker is open on some instance
 
+	LongFailing      Count  // deliveries that have failed for 27 hours, and are still retried
+	LongFailingError string // their most frequent error
+
 	Done      Rate
 	Discarded Rate
 	Failed    Rate // failed attempts

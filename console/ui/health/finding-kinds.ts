@@ -18,6 +18,7 @@ const kinds: Record<string, [title: string, noun?: string]> = {
   tenant_waiting: ['A tenant is waiting'],
   deliveries_failed: ['Deliveries wait for a retry', 'delivery'],
   retry_late: ['Deliveries wait for a late retry', 'delivery'],
+  deliveries_keep_failing: ['Deliveries have failed for over a day', 'delivery'],
   deliveries_parked: ['Deliveries are parked', 'delivery'],
   deliveries_discarded: ['Deliveries were discarded'],
   lease_expired: ['A lease has expired', 'delivery'],

@@ -26,7 +26,7 @@ function listOf({ kind, source, handler }: Finding): string | undefined {
 }
 
 // These kinds are about failed deliveries. Their counts can include others, which only wait.
-const failingKinds = ['handler_failing', 'breaker_open', 'deliveries_failed', 'retry_late']
+const failingKinds = ['handler_failing', 'breaker_open', 'deliveries_failed', 'retry_late', 'deliveries_keep_failing']
 
 interface Props {
   row: Row

@@ -39,7 +39,8 @@ func Handler(h *inbox.Handler, m *HandlerFacts, now time.Time, before inbox.Heal
 		v.deliveries(h, m)
 	}
 
-	if m.count(inbox.ManualRequired) > 0 || m.Skipped.Total > 0 || m.Sourceless {
+	needsOperator := m.count(inbox.ManualRequired) > 0 || m.LongFailing.N > 0
+	if needsOperator || m.Skipped.Total > 0 || m.Sourceless {
 		v.warn(tally.Trouble{})
 	}
 	if m.ExpiredLease.N > 0 {

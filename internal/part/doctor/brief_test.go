@@ -48,6 +48,7 @@ func addRealTexts(r *rand.Rand, j *Judge) {
 	v.Failures[0].Cause = causes[failure]
 	v.Failures = append(v.Failures,
 		inbox.LatestFailure{HandlerID: 1, Status: inbox.ManualRequired, Error: failure, Cause: causes[failure]})
+	v.Handlers[0].LongFailingError = failure
 	if breaker := v.Handlers[0].OpenBreaker; breaker != nil {
 		breaker.Reason = failure
 		breaker.Cause = causes[failure]

@@ -199,6 +199,9 @@ func randomJudge(r *rand.Rand) *Judge {
 		Backlog:     map[inbox.Status]inbox.Count{inbox.Failed: {N: r.Int64N(2)}, inbox.ManualRequired: {N: n()}},
 		OpenBreaker: rarely(r, &inbox.OpenBreaker{}),
 	}}
+	if retryIsLate := !v.Failures[0].Next.IsZero(); retryIsLate && !h.Pull {
+		v.Handlers[0].LongFailing.N = 1
+	}
 	v.Sources = []inbox.SourceStats{{
 		Source: "shop", LastAccepted: at(), Changed: rarely(r, ago(-1)),
 		Quiet: time.Hour, SilentAfter: rarely(r, time.Second),

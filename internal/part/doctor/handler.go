@@ -125,6 +125,7 @@ func (v *verdict) handler(h *inbox.Handler, m *handlerVitals) {
 			"Nothing retries such a delivery until the leader reclaims it. Check that there is a leader, and read its log.",
 		).counts(expired)
 	}
+	v.deliveriesKeepFailing(h, m)
 	v.deliveriesParked(h, m)
 	v.failedExpression(h, m.Skipped)
 	v.handlerLimited(h, m.limit)
@@ -412,6 +413,20 @@ func (v *verdict) deliveriesFailed(h *inbox.Handler, m *handlerVitals) {
 		f.Effect += " You can also retry them now."
 	}
 	f.Effect += unwantedHint(m.Types)
+	f.addRetry(h)
+}
+
+// deliveriesKeepFailing is an error long before the retries end, because the provider no longer warns of a failing app.
+func (v *verdict) deliveriesKeepFailing(h *inbox.Handler, m *handlerVitals) {
+	if m.LongFailing.N == 0 {
+		return
+	}
+	deliveries := formatCount(m.LongFailing, "delivery has", "deliveries have")
+	statement := deliveries + " failed for over 27 hours at the handler " + h.Name
+	f := v.report(severityError, "deliveries_keep_failing", statement+": "+m.LongFailingError,
+		"inboxd parks a delivery when its retries are used up."+fixThenRetry).counts(m.LongFailing)
+	f.inShort(because(statement, m.LongFailingError))
+	f.addCaveat(fixFirst)
 	f.addRetry(h)
 }
 

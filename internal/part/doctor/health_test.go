@@ -190,6 +190,23 @@ func TestHandlerHealth(t *testing.T) {
 	}
 }
 
+func TestALongFailingDeliveryIsAnError(t *testing.T) {
+	t.Parallel()
+	stats := inbox.HandlerStats{
+		HandlerID: 1, Backlog: map[inbox.Status]inbox.Count{inbox.Failed: {N: 1}},
+		LongFailing: inbox.Count{N: 1}, LongFailingError: "answered 500",
+	}
+	judge := Judge{Handlers: []*inbox.Handler{{ID: 1, Name: "app"}}, Vitals: &inbox.Vitals{
+		At: now, Handlers: []inbox.HandlerStats{stats},
+		Activity: map[int64]inbox.Activity{1: {At: ago(1), DoneAt: ago(1), Recent: "+r+++"}},
+	}}
+	got := judge.Assess(nil)[0]
+	isError := func(f inbox.Finding) bool { return f.Kind == "deliveries_keep_failing" && f.Severity == severityError }
+	if !slices.ContainsFunc(got.Findings, isError) || got.State != inbox.HealthDegraded {
+		t.Errorf("the handler is %s, with %+v", got.State, got.Findings)
+	}
+}
+
 func TestMoreSlotsAreAdvisedOnlyWithoutTimeouts(t *testing.T) {
 	t.Parallel()
 	for _, timesOut := range []bool{false, true} {

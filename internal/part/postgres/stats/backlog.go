@@ -43,6 +43,9 @@ func (db *DB) Backlogs(ctx context.Context, limit int) ([]inbox.Backlog, error) 
 // within seconds, or 15 s after becoming the leader.
 const expiredGrace = time.Minute
 
+// isLongFailing is the condition of the index delivery_long_failing.
+const isLongFailing = `last_failed_at - first_failed_at >= interval '27 hours' AND status <> 'MANUAL_REQUIRED'`
+
 // readWaiting counts each handler's unfinished deliveries through the partial indexes. Each count stops at the
 // handler's share, except the count of claims, which concurrency limits keep small. Rows that the caller may not see
 // are scanned but not counted.
@@ -63,7 +66,8 @@ SELECT h.id, h.name, h.paused, h.deleted_at IS NOT NULL,
        ready.pending, ready.failed, ready.looked >= share.n, ready.due, ready.oldest,
        coalesce(claimed.n, 0), coalesce(claimed.expired, 0), claimed.oldest, waiting.n, waiting.looked >= share.n,
        passed.n, passed.looked >= share.n,
-       parked.n, parked.looked >= share.n, parked.oldest, parked.blocked, parked.oldest_blocked
+       parked.n, parked.looked >= share.n, parked.oldest, parked.blocked, parked.oldest_blocked,
+       long_failing.n, long_failing.looked >= share.n, coalesce(long_failing.error, '')
 FROM share
 CROSS JOIN handler AS h
 LEFT JOIN claimed ON claimed.handler_id = h.id
@@ -100,6 +104,13 @@ CROSS JOIN LATERAL (
           FROM delivery WHERE handler_id = ANY (ARRAY [h.id]) AND status = 'MANUAL_REQUIRED'
           ORDER BY handler_id, id LIMIT share.n) AS d
 ) AS parked
+CROSS JOIN LATERAL (
+    SELECT count(*) AS looked, count(*) FILTER (WHERE seen) AS n,
+           mode() WITHIN GROUP (ORDER BY last_error) FILTER (WHERE seen) AS error
+    FROM (SELECT last_error, @sources::bigint[] IS NULL OR source_id = ANY (@sources) AS seen
+          FROM delivery WHERE handler_id = h.id AND ` + isLongFailing + `
+          ORDER BY first_failed_at LIMIT share.n) AS d
+) AS long_failing
 WHERE @handlers::bigint[] IS NULL OR h.id = ANY (@handlers)
 ORDER BY h.name, h.id`
 
@@ -134,7 +145,8 @@ func (db *DB) readWaiting(ctx context.Context, within *inbox.Reach) ([]waiting, 
 		)
 		err = row.Scan(&w.HandlerID, &w.Handler, &w.Paused, &w.Deleted, &pending, &failed, &manyReady, &due, &oldest,
 			&claims, &expired, &oldestExpired, &waits, &manyWait, &passed, &manyPassed,
-			&parked, &manyParked, &oldestParked, &w.blocked, &oldestBlocked)
+			&parked, &manyParked, &oldestParked, &w.blocked, &oldestBlocked,
+			&w.LongFailing.N, &w.LongFailing.AtLeast, &w.LongFailingError)
 		w.Backlog = map[inbox.Status]inbox.Count{
 			inbox.Pending:        {N: pending, AtLeast: manyReady},
 			inbox.Failed:         {N: failed + passed, AtLeast: manyReady || manyPassed},

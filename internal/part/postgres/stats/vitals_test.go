@@ -128,6 +128,28 @@ next_retry_time = CASE WHEN $1 = 'PENDING' THEN now() ELSE 'infinity' END`, stat
 	}
 }
 
+func TestLongFailingDeliveries(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.MustInsert(t, f.NewMessage("m1"))
+	for _, test := range []struct {
+		status, failingFor string
+		want               int64
+	}{{"FAILED", "26 h", 0}, {"FAILED", "27 h", 1}, {"WAITING", "28 h", 1}, {"MANUAL_REQUIRED", "28 h", 0}} {
+		f.Exec(t, `
+UPDATE delivery SET status = $1, first_failed_at = now() - $2::interval, last_failed_at = now(), ordering_key = 'k',
+    last_error = 'answered 500', next_retry_time = CASE WHEN $1 = 'FAILED' THEN now() ELSE 'infinity' END`,
+			test.status, test.failingFor)
+		h := f.vitals(t, nil).Handlers[0]
+		if h.LongFailing.N != test.want || (h.LongFailingError == "answered 500") != (test.want > 0) {
+			t.Errorf("%+v: %+v deliveries keep failing, with %q", test, h.LongFailing, h.LongFailingError)
+		}
+		if other := f.vitals(t, &inbox.Reach{Sources: []int64{f.SourceID + 1}}); other.Handlers[0].LongFailing.N > 0 {
+			t.Errorf("%+v: another source's team sees the delivery", test)
+		}
+	}
+}
+
 func TestDueHandlers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
