@@ -157,7 +157,7 @@ func sourceDefaults() entry { return settingsEntry(inbox.SourceSettings(newSourc
 // handlerDefaults returns the defaults that are the same for every new handler. An entry may omit only those.
 func handlerDefaults() entry {
 	return slices.DeleteFunc(settingsEntry(inbox.HandlerSettings(defaults.NewHandler(""))), func(f entryField) bool {
-		return slices.Contains(defaults.HandlerSettings, f.name)
+		return slices.Contains(defaults.HandlerSettings, f.name) || slices.Contains(defaults.SlotSettings, f.name)
 	})
 }
 

@@ -141,6 +141,7 @@ func (a *applier) changeHandler(ctx context.Context, path string, stored *inbox.
 	if err != nil {
 		return false, err
 	}
+	change.MaxConcurrency = &wanted.MaxConcurrency // a change that omits it may turn it off
 	if change.Credentials, err = credentialsChange(in.Credentials, stored.Credentials); err != nil {
 		return false, err
 	}

@@ -13,7 +13,7 @@ import (
 func namedIn(body any) defaults.Named {
 	given := fieldsOf(body)
 	named := defaults.Named{}
-	for _, setting := range slices.Concat(defaults.HandlerSettings, defaults.RetrySettings) {
+	for _, setting := range slices.Concat(defaults.HandlerSettings, defaults.RetrySettings, defaults.SlotSettings) {
 		named[setting] = !given[setting].IsZero()
 	}
 	return named

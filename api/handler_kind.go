@@ -61,7 +61,7 @@ func dropDependent(h *inbox.Handler, in *HandlerChange) {
 	if !h.Pull && in.PullEvery == nil {
 		h.PullEvery = 0
 	}
-	if !h.PassRejected && in.MaxConcurrency == nil {
+	if (!h.PassRejected || h.Pull) && in.MaxConcurrency == nil {
 		h.MaxConcurrency = 0
 	}
 	if !hasTypeRoute(h) && in.TypeInURL == nil {

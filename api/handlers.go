@@ -126,7 +126,7 @@ func (s *server) createHandler(
 	shown.Warnings = append(shown.Warnings, s.suggestAsProvider(ctx, h, in.AsProvider)...)
 	shown.Warnings = append(shown.Warnings, s.newDisclosures(nil, s.cfg.AsProvider.Disclosures(h, sources...))...)
 	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &inbox.Handler{}, h)...)
-	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(ctx, &inbox.Handler{}, h))...)
+	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&inbox.Handler{}, h, in.MaxConcurrency))...)
 	shown.Warnings = append(shown.Warnings, s.passOn(s.sameURLWarnings(ctx, h))...)
 	shown.Warnings = append(shown.Warnings, s.passOn(namedBreakerWarnings(ctx, h, in))...)
 	summary, appWarnings := s.describeNewHandler(ctx, h)
@@ -244,7 +244,7 @@ func (s *server) changeHandler(
 	shown.Warnings = append(shown.Warnings, s.handlerEffects(ctx, &before, h)...)
 	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &before, h)...)
 	shown.Warnings = append(shown.Warnings, droppedCredentialsWarnings(before.Credentials, h.Credentials)...)
-	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(ctx, &before, h))...)
+	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&before, h, in.MaxConcurrency))...)
 	shown.Warnings = append(shown.Warnings, strictOrderWarnings(ctx, &before, h, in)...)
 	shown.Warnings = append(shown.Warnings, s.passOn(s.defaultOrderWarnings(ctx, &before, h, in))...)
 	return ChangeHandler200JSONResponse(shown), nil

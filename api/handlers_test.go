@@ -24,7 +24,7 @@ func TestHandlers(t *testing.T) {
 	}
 	h := created.Handler
 	if h.Timeout != "30s" || h.BackoffBase != "5s" || h.BackoffCap != "1h" || h.Concurrency != 10 ||
-		h.MaxRetryCount != 36 || !slices.Equal(h.MessageTypes, []string{"*"}) || h.PermanentStatuses == nil ||
+		h.MaxRetryCount != 100 || !slices.Equal(h.MessageTypes, []string{"*"}) || h.PermanentStatuses == nil ||
 		h.Paused || h.SecretCount != 1 {
 		t.Errorf("created with the defaults %+v", h)
 	}
@@ -33,8 +33,8 @@ func TestHandlers(t *testing.T) {
 	for n := range h.MaxRetryCount {
 		last += inbox.Backoff{Base: 5 * time.Second, Cap: time.Hour, Factor: h.BackoffFactor}.Delay(n)
 	}
-	if last.Truncate(time.Hour) != 27*time.Hour {
-		t.Errorf("the last retry comes after %s, want 27 h", last)
+	if last.Truncate(time.Hour) != 91*time.Hour {
+		t.Errorf("the last retry comes after %s, want 91 h", last)
 	}
 	changed := into[api.HandlerView](t,
 		g.must(t, 200, "PATCH", "/api/v1/handlers/books", `{"paused": true, "max_retry_count": 0,

@@ -1,32 +1,27 @@
 package api
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/inboxd/inboxd/internal/inbox"
-	"github.com/inboxd/inboxd/internal/lib/audience"
 )
 
-// maxConcurrencyWarnings names what may surprise in a change of the two limits, of which neither changes the other.
-// before is the zero Handler for a new one.
-func maxConcurrencyWarnings(ctx context.Context, before, h *inbox.Handler) []string {
-	unchanged := h.MaxConcurrency == before.MaxConcurrency
+// maxConcurrencyWarnings names what may surprise in a change of the two limits. before is the zero Handler for a new
+// one, and named is the request's max_concurrency.
+func maxConcurrencyWarnings(before, h *inbox.Handler, named *int) []string {
+	unchanged := h.MaxConcurrency == before.MaxConcurrency && h.Concurrency == before.Concurrency
+	wasDropped := named == nil && before.MaxConcurrency > 0 && h.MaxConcurrency == 0
 	switch {
-	case before.MaxConcurrency > 0 && !h.PassRejected:
-		return []string{"The handler " + h.Name + " no longer passes rejected messages, so it has no maximum concurrency."}
-	case h.MaxConcurrency == 0, unchanged && h.Concurrency == before.Concurrency:
+	case wasDropped && !h.Pull:
+		return []string{fmt.Sprintf("The handler %s no longer has a maximum concurrency of %d, so it gets up to %d "+
+			"requests at a time, even in a backlog.", h.Name, before.MaxConcurrency, h.Concurrency)}
+	case h.MaxConcurrency == 0, unchanged:
 		return nil
 	case h.Pull:
 		return []string{"The maximum concurrency has no effect on the handler " + h.Name + ", because its workers pull."}
 	case h.MaxConcurrency <= h.Concurrency:
 		return []string{fmt.Sprintf("The maximum concurrency has no effect unless it is above the concurrency, so the "+
 			"handler %s gets up to %d requests at a time. To send fewer, lower the concurrency.", h.Name, h.Concurrency)}
-	case unchanged && h.Concurrency < before.Concurrency:
-		advice := audience.Choose(ctx, `turn off "Maximum concurrency".`,
-			"run: inboxd handlers change "+h.Name+" --max-concurrency 0")
-		return []string{fmt.Sprintf("The maximum concurrency still allows the handler up to %d requests at a time. "+
-			"To keep it at %d, %s", h.MaxConcurrency, h.Concurrency, advice)}
 	}
 	return nil
 }

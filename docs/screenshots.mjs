@@ -96,7 +96,7 @@ async function takeAll(page) {
   await inboxd('handlers change books --max-retry-count 0')
   await inboxd('send shop')
   await until(async () => (await countOf('messages list --handler books --status parked')) === 1)
-  await inboxd('handlers change books --max-retry-count 36 --backoff-base 1h')
+  await inboxd('handlers change books --max-retry-count 100 --backoff-base 1h')
   await inboxd('send shop --count 2')
   await until(async () => (await inboxd('handlers list')).includes('failing'))
   await page.goto('/console/handlers/books')

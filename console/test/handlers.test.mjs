@@ -60,7 +60,7 @@ test('an admin creates a handler, tries what it gets, and changes it', async t =
   await settings.getByLabel('Initial backoff').waitFor()
   await settings.getByLabel('Retries').fill('5')
   await settings.getByLabel('Rate limit').fill('fast')
-  await settings.getByRole('row', { name: 'Retries 36 retries 5 retries' }).waitFor()
+  await settings.getByRole('row', { name: 'Retries 100 retries 5 retries' }).waitFor()
   await settings.getByRole('button', { name: 'Save 2 changes' }).click()
   await settings.getByText('Rate limit must be a number').waitFor()
   await focused(settings.getByRole('button', { name: 'Save 2 changes' }))

@@ -16,26 +16,46 @@ func TestMaxConcurrencySetting(t *testing.T) {
 	t.Parallel()
 	url := rig.NewDownstream(t, nil).URL
 	w, i := connectApp(t, url, "")
-	without := i.Command(t, 0, "export")
-	if strings.Contains(without, "max_concurrency") {
-		t.Errorf("connect has set max_concurrency without its flag:\n%s", without)
+	rising := i.Command(t, 0, "export")
+	const both = "    concurrency: 10\n    max_concurrency: 64\n"
+	if !strings.Contains(rising, both) {
+		t.Fatalf("the export lacks the two limits:\n%s", rising)
 	}
-	i.Expect(t, 0, "connect stripe --dry-run --to "+url, "maximum concurrency")
-	i.Expect(t, 0, "connect stripe --dry-run --max-concurrency 64 --to "+url, "  max_concurrency: 64", "up to 320")
+	i.Expect(t, 0, "connect stripe --dry-run --to "+url, "  max_concurrency: 64", "up to 320")
+	i.Expect(t, 0, "connect stripe --name small --concurrency 3 --to "+url, "at once: up to 3.")
+	i.Expect(t, 0, "connect stripe --name large --to "+url, "at once: up to 64.", "large --concurrency N")
 	i.Expect(t, rig.ExitUsage, "handlers create strict --source app --ordering key --max-concurrency 64 --to "+url,
 		"pass rejected messages")
 	i.Expect(t, rig.ExitUsage, "handlers change app --max-concurrency 1001", "concurrency")
 
-	i.Expect(t, 0, "handlers change app --max-concurrency 64", " 10-64 ")
-	with := rig.YAMLFile(t, "with.yaml", i.Command(t, 0, "export"))
-	i.Expect(t, 0, "handlers change app --concurrency 2", " 2-64 ", "still allows", "app --max-concurrency 0")
-	i.Expect(t, 0, "handlers change app --concurrency 100", "has no effect")
-	i.Expect(t, 0, "apply "+with, "still allows")
-	i.Expect(t, 0, "handlers change app --pass-rejected=false", "has no maximum concurrency")
-	i.Expect(t, 0, "apply "+with, "max_concurrency")
-	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "without.yaml", without))
-	if after := i.Command(t, 0, "export"); strings.Contains(after, "max_concurrency") {
-		t.Errorf("a file without max_concurrency has left it:\n%s", after)
+	wantLimits := func(after, want string) {
+		t.Helper()
+		if w.Count(t, `SELECT count(*) FROM handler WHERE name = 'app' AND concurrency || '-' || max_concurrency = $1`,
+			want) != 1 {
+			t.Errorf("after %s, the limits aren't %s:\n%s", after, want, i.Command(t, 0, "handlers", "list"))
+		}
+	}
+	for _, file := range []struct{ limits, want string }{
+		{"    concurrency: 5\n    max_concurrency: 64\n", "5-64"},
+		{"    concurrency: 10\n", "10-0"},
+		{"", "10-64"},
+	} {
+		i.Expect(t, 0, "apply "+rig.YAMLFile(t, "limits.yaml", strings.Replace(rising, both, file.limits, 1)))
+		wantLimits("a file with "+file.limits, file.want)
+	}
+
+	const dropped = "no longer has a maximum concurrency of 64"
+	for _, change := range []struct{ flags, want, says string }{
+		{"--concurrency 2", "2-0", dropped},
+		{"--concurrency 10", "10-0", dropped},
+		{"--concurrency 100 --max-concurrency 64", "100-64", "has no effect"},
+		{"--pass-rejected=false", "10-0", dropped},
+		{"--max-retry-count 3", "10-0", dropped},
+		{"--timeout 10s", "10-64", " 10-64 "},
+	} {
+		i.Expect(t, 0, "handlers change app "+change.flags, change.says)
+		wantLimits(change.flags, change.want)
+		i.Expect(t, 0, "apply "+rig.YAMLFile(t, "export.yaml", rising))
 	}
 
 	w.Exec(t, `UPDATE handler SET max_concurrency = 64, pass_rejected = false`) // as 0.4.3 can leave it

@@ -25,7 +25,7 @@ var operateScenes = scenes{
 		r.answer(http.StatusServiceUnavailable)
 		r.run(t, "inboxd handlers change books --max-retry-count 0\ninboxd send shop")
 		r.await(t, "inboxd deliveries list", "MANUAL_REQUIRED")
-		r.run(t, "inboxd handlers change books --max-retry-count 36 --backoff-base 1h\ninboxd send shop --count 2")
+		r.run(t, "inboxd handlers change books --max-retry-count 100 --backoff-base 1h\ninboxd send shop --count 2")
 	},
 	"guides/recover-from-an-outage#check-that-the-service-is-back": func(_ *testing.T, r *reader) {
 		r.answer(http.StatusOK)

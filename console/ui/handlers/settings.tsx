@@ -13,7 +13,12 @@ type HandlerSetting = Setting & { field: keyof Schemas['HandlerChange'] & keyof 
 
 const common = (h: Handler): HandlerSetting[] => [
   { field: 'url', label: 'URL', hint: 'where messages are delivered', input: 'wide' },
-  { field: 'concurrency', label: 'Concurrency', hint: 'requests in flight from each instance', unit: 'requests' },
+  {
+    field: 'concurrency',
+    label: 'Concurrency',
+    hint: 'requests in flight from each instance; changed alone, it becomes a hard limit',
+    unit: 'requests'
+  },
   {
     field: 'max_concurrency',
     label: 'Maximum concurrency',

@@ -3,11 +3,14 @@ package registry
 import (
 	"fmt"
 	"io"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/cli/apply"
+	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 )
 
@@ -40,6 +43,8 @@ func (cmd *ConnectCommand) showConnected(c *cli.IO, made client.Connected, secre
 		if made.Summary != nil { // the schema makes it optional
 			fmt.Fprintln(w, strings.ReplaceAll(cli.OneLine(*made.Summary), ". ", ".\n"))
 		}
+		fmt.Fprintf(w, "Requests at once: up to %d. For fewer: inboxd handlers change %s --concurrency N\n",
+			mostRequests(made.Choices), cmd.handlerName())
 		fmt.Fprintln(w, "Manual: docs/when-your-app-fails.md\nSettings: inboxd export")
 		if cmd.Source == "" {
 			printSheetWarnings(w, made.Source)
@@ -54,6 +59,17 @@ func (cmd *ConnectCommand) showConnected(c *cli.IO, made client.Connected, secre
 	return cmd.Show(c, nil, func(w io.Writer) { cmd.printNext(w, made.Source) })
 }
 
+// mostRequests returns how many requests an instance can have in flight to the app.
+func mostRequests(choices []client.ChosenSetting) (most int) {
+	for _, c := range choices {
+		if slices.Contains(defaults.SlotSettings, c.Setting) {
+			slots, _ := strconv.Atoi(c.Value) // both are numbers
+			most = max(most, slots)
+		}
+	}
+	return most
+}
+
 func (cmd *ConnectCommand) printCreated(w io.Writer, made client.Connected, secrets []string) {
 	if cmd.Source != "" {
 		fmt.Fprintf(w, "Created the handler %s for the source %s.\n\n", cmd.handlerName(), cmd.Source)
@@ -64,14 +80,14 @@ func (cmd *ConnectCommand) printCreated(w io.Writer, made client.Connected, secr
 	fmt.Fprintf(w, "Created the source and the handler %s.\n", source.Name)
 	printURLToEnter(w, where, source, secrets)
 	if source.Access.PathToken {
-		fmt.Fprintln(w, "The URL's path token is shown only once.")
+		fmt.Fprintln(w, "This URL is shown only once.")
 	}
 	fmt.Fprintf(w, "%s See: inboxd providers show %s\n\n", strings.ReplaceAll(advice, ". ", ".\n"), source.Provider)
 }
 
 func whereToEnterURL(choices []client.ChosenSetting) (where, advice string) {
 	const keepPath = " --keep-path keeps a further path, unless the provider signs the path."
-	advice = "If your app has an endpoint at the provider, edit it, so that its secret stays."
+	advice = "Edit your app's endpoint there, if any, so that its secret stays."
 	for _, c := range choices {
 		switch {
 		case c.Setting != connect.URL:
@@ -90,6 +106,6 @@ func (cmd *ConnectCommand) printNext(w io.Writer, source client.Source) {
 			"    inboxd sources change %s --secret-file -\n", source.Name)
 		return
 	}
-	fmt.Fprintf(w, "\nNext, check the app and the installation:\n    inboxd handlers ping %s\n"+
+	fmt.Fprintf(w, "\nNext, run these checks:\n    inboxd handlers ping %s\n"+
 		"    inboxd doctor --production\n", cmd.handlerName())
 }

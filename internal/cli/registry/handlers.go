@@ -116,11 +116,11 @@ type handlerFlags struct {
 	MessageTypes      []string `name:"type" placeholder:"GLOB" help:"Message types that the handler receives, as names or globs such as order.*."`
 	Expression        *string  `allowempty:"" placeholder:"CEL" help:"CEL expression that a message must also match, such as 'body.amount >= 10000'. An empty value removes it. Test it with inboxd handlers try."`
 	Format            *string  `allowempty:"" placeholder:"SERVICE" help:"Send inboxd's notices in the format of slack, teams, discord or pagerduty. Use it with --source inboxd and --to-file. An empty value removes it."`
-	Concurrency       *int     `placeholder:"N" help:"Maximum number of concurrent requests that each inboxd instance sends to the handler."`
-	MaxConcurrency    *int     `placeholder:"N" help:"Let that rise up to N while the handler keeps up; 0 is off."`
+	Concurrency       *int     `placeholder:"N" help:"Concurrent requests per instance. Named alone, it is a hard limit."`
+	MaxConcurrency    *int     `placeholder:"N" help:"Let that rise up to N in a backlog; 0 is off. Usually 64."`
 	RateLimit         *float64 `placeholder:"N" help:"Maximum delivery attempts per second, across all inboxd instances; 0 means no limit."`
 	Timeout           *string  `placeholder:"D" help:"Timeout of one attempt, such as 30s."`
-	MaxRetryCount     *int     `placeholder:"N" help:"Number of retries after the first attempt. The delivery is then parked until an operator acts. With default settings, that happens after 27 hours."`
+	MaxRetryCount     *int     `placeholder:"N" help:"Retries before a delivery is parked. The default lasts four days."`
 	BackoffBase       *string  `placeholder:"D" help:"Delay before the first retry."`
 	BackoffCap        *string  `placeholder:"D" help:"Maximum delay between retries."`
 	BackoffFactor     *float64 `placeholder:"N" help:"Factor by which the retry delay grows after each failure."`

@@ -13,6 +13,9 @@ import (
 // breakerFailures is the default concurrency, so one failed attempt in each slot opens the breaker.
 const breakerFailures = 10
 
+// maxConcurrency lets an app that takes 200 ms get 320 events a second, instead of 50.
+const maxConcurrency = 64
+
 // PassAfter is the pass_after of an order by default. It equals the default of the first backoff, so a message is
 // passed only if its first retry fails too.
 const PassAfter = 5 * time.Second
@@ -27,6 +30,8 @@ const (
 	settingPassRejected    = "pass_rejected"
 	settingPassAfter       = "pass_after"
 	settingBreakerFailures = "breaker_failures"
+	settingConcurrency     = "concurrency"
+	settingMaxConcurrency  = "max_concurrency"
 )
 
 // HandlerSettings are the settings that Handler chooses. They have no fixed default, so an export always has them.
@@ -34,6 +39,10 @@ var HandlerSettings = []string{
 	settingBodyForm, settingKeepAnswers, settingCheckAnswer, settingOrdering, settingWhenParked, settingPassRejected,
 	settingPassAfter, settingBreakerFailures,
 }
+
+// SlotSettings decide together how many requests a handler gets at once, so an export always has both. Unlike the
+// HandlerSettings, they return to their defaults if a file omits them.
+var SlotSettings = []string{settingConcurrency, settingMaxConcurrency}
 
 // The settings whose meaning pass_rejected changes: it adds attempts, and keeps a rejection from opening the breaker.
 var (
@@ -67,10 +76,10 @@ func fill[T any](named Named, setting string, field *T, value T) {
 }
 
 // NewHandler returns a handler with the defaults that depend on nothing else, which openapi.yaml also lists. With these
-// the last retry comes 27 hours after the first attempt, so an outage overnight parks no deliveries.
+// the last retry comes almost four days after the first attempt, which outlasts a long weekend and Stripe's retries.
 func NewHandler(name string) *inbox.Handler {
 	return &inbox.Handler{
-		Name: name, MessageTypes: []string{"*"}, Concurrency: 10, Timeout: 30 * time.Second, MaxRetryCount: 36,
+		Name: name, MessageTypes: []string{"*"}, Concurrency: 10, Timeout: 30 * time.Second, MaxRetryCount: 100,
 		Backoff: inbox.Backoff{Base: 5 * time.Second, Cap: time.Hour, Factor: 2, Jitter: 0.1},
 		Breaker: inbox.Breaker{Pause: 30 * time.Second}, BodyForm: inbox.BodyFormItem,
 		Late: inbox.LateIgnore, Ordering: inbox.OrderingNone, WhenParked: inbox.WhenParkedBlock, PassAfter: retries.Grace,
@@ -91,7 +100,7 @@ func Handler(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Sour
 
 	chosen := orderFor(catalog, h, sources, named)
 	namesRetries := named.oneOf(scheduleSettings) || named.Breaker(h)
-	retriesAsNamed := namesRetries && chosen == noOrder && h.MaxConcurrency == 0
+	retriesAsNamed := namesRetries && chosen == noOrder
 	if retriesAsNamed {
 		chosen.passRejected = false // there is nothing to pass, so the named settings can keep their meaning
 	}
@@ -105,7 +114,20 @@ func Handler(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Sour
 		failures = breakerFailures // a named pause needs a breaker
 	}
 	fill(named, settingBreakerFailures, &h.Breaker.Failures, failures)
+	fill(named, settingMaxConcurrency, &h.MaxConcurrency, maximumFor(h, named))
 }
+
+// maximumFor returns the default of max_concurrency. A named concurrency is a hard limit. With few retries, the
+// failures of a ramp-up aren't excused, and could park deliveries.
+func maximumFor(h *inbox.Handler, named Named) int {
+	canRise := h.Kind() == inbox.HandlerHTTP && h.PassRejected && !hasFewRetries(h)
+	if canRise && !named[settingConcurrency] {
+		return maxConcurrency
+	}
+	return 0
+}
+
+func hasFewRetries(h *inbox.Handler) bool { return h.MaxRetryCount < retries.FewestForExtra }
 
 // KeepHandler gives h the stored handler's HandlerSettings, except those that a file names. h has the file's settings
 // already. A file is applied again at each start, and may be older than the defaults.
@@ -120,11 +142,17 @@ func KeepHandler(h, stored *inbox.Handler, named Named) {
 	fill(named, settingPassAfter, &h.PassAfter, stored.PassAfter)
 	fill(named, settingBreakerFailures, &h.Breaker.Failures, stored.Breaker.Failures)
 	ChangedHandler(h, stored, named)
+	fill(named, settingMaxConcurrency, &h.MaxConcurrency, maximumFor(h, named))
 }
 
 // ChangedHandler gives a setting that a change turns on the meaning that it has in a new handler. Otherwise a default
 // that nobody has named would let messages pass each other in an order that the user has asked for.
 func ChangedHandler(h, before *inbox.Handler, named Named) {
+	getsFewRetries := hasFewRetries(h) && !hasFewRetries(before)
+	if named[settingConcurrency] || getsFewRetries {
+		fill(named, settingMaxConcurrency, &h.MaxConcurrency, 0)
+	}
+
 	if !before.SafeDefaults {
 		return // all its settings were named
 	}
@@ -134,8 +162,7 @@ func ChangedHandler(h, before *inbox.Handler, named Named) {
 	}
 
 	getsOrder := h.Ordering == inbox.OrderingKey && before.Ordering != inbox.OrderingKey
-	reliesOnPassing := h.MaxConcurrency > 0
-	if getsOrder && h.PassRejected && !reliesOnPassing && !named[settingPassRejected] {
+	if getsOrder && h.PassRejected && !named[settingPassRejected] {
 		h.PassRejected = false
 		if h.Breaker.Failures == breakerFailures {
 			fill(named, settingBreakerFailures, &h.Breaker.Failures, breakerFor(h))

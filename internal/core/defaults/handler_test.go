@@ -83,7 +83,7 @@ func TestOrderOfANewHandler(t *testing.T) {
 		"retries, the default order":  {sources: "shop", named: "max_retry_count backoff_cap", want: passing},
 		"a breaker's pause, no order": {sources: "keyless", named: "breaker_pause", want: "none block false 45s 10"},
 		"no breaker, no order":        {sources: "keyless", named: "breaker_failures", want: "none block true 45s 0"},
-		"retries and rising slots":    {"keyless", "max_retry_count", func(h *handler) { h.MaxConcurrency = 50 }, none},
+		"retries and rising slots":    {"keyless", "max_retry_count", func(h *handler) { h.MaxConcurrency = 50 }, bare},
 		"no breaker by name":          {sources: "shop", named: "breaker_failures", want: "key skip true 5s 0"},
 		"a breaker, no order": {
 			"keyless", "breaker_failures", func(h *handler) { h.Breaker.Failures = 3 }, "none block false 45s 3",
@@ -114,12 +114,12 @@ func TestOrderThatIsTurnedOnLaterIsStrict(t *testing.T) {
 	}{
 		"a new handler":        {true, 0, "ordering", "key block false 45s 0"},
 		"passing is named":     {true, 0, "ordering pass_rejected", "key block true 45s 10"},
-		"its slots need it":    {true, 50, "ordering", "key block true 45s 10"},
+		"its slots rise":       {true, 50, "ordering", "key block false 45s 0"},
 		"from an earlier time": {false, 0, "ordering", "key block true 45s 10"},
 	} {
 		before := defaults.NewHandler("app")
-		before.MaxConcurrency = c.maxConcurrency
 		defaults.Handler(nil, before, nil, nil)
+		before.MaxConcurrency = c.maxConcurrency
 		before.SafeDefaults = c.isNew
 
 		h := *before
@@ -127,6 +127,43 @@ func TestOrderThatIsTurnedOnLaterIsStrict(t *testing.T) {
 		defaults.ChangedHandler(&h, before, namedSettings(c.named))
 		if got := orderAndBreaker(&h); got != c.want {
 			t.Errorf("%s: the settings are %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestMaximumOfANewHandler(t *testing.T) {
+	t.Parallel()
+	type handler = inbox.Handler
+	for name, c := range map[string]struct {
+		named string
+		edit  func(*handler)
+		want  int
+	}{
+		"nothing is named":    {"", func(*handler) {}, 64},
+		"a concurrency":       {"concurrency", func(*handler) {}, 0},
+		"a maximum":           {"concurrency max_concurrency", func(h *handler) { h.MaxConcurrency = 20 }, 20},
+		"no maximum":          {"max_concurrency", func(*handler) {}, 0},
+		"a strict order":      {"ordering", func(h *handler) { h.Ordering = inbox.OrderingKey }, 0},
+		"nine retries":        {"max_retry_count pass_rejected", func(h *handler) { h.MaxRetryCount = 9 }, 0},
+		"ten retries":         {"max_retry_count pass_rejected", func(h *handler) { h.MaxRetryCount = 10 }, 64},
+		"workers":             {"", func(h *handler) { h.Pull = true }, 0},
+		"a queue as a target": {"", func(h *handler) { h.URL = "nats://broker/paid" }, 0},
+	} {
+		h := defaults.NewHandler("app")
+		h.URL = "https://app.example"
+		h.PassRejected = true
+		c.edit(h)
+		fromFile := *h
+		defaults.Handler(nil, h, nil, namedSettings(c.named))
+		if h.MaxConcurrency != c.want {
+			t.Errorf("%s: the maximum is %d, want %d", name, h.MaxConcurrency, c.want)
+		}
+
+		stored := *h
+		stored.MaxConcurrency = 30
+		defaults.KeepHandler(&fromFile, &stored, namedSettings(c.named))
+		if fromFile.MaxConcurrency != c.want {
+			t.Errorf("%s: a file changes the maximum to %d, want %d", name, fromFile.MaxConcurrency, c.want)
 		}
 	}
 }

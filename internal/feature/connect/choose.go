@@ -141,7 +141,7 @@ func asProvider(scheme providers.ResignScheme) []Choice {
 	return []Choice{{Setting: "as_provider", Value: true, Reason: scheme.String()}}
 }
 
-// concurrency explains the handler's slots, which only the user can choose. They are the first limit that apps meet.
+// concurrency explains the handler's slots. They are the first limit that apps meet.
 func concurrency(h *inbox.Handler) []Choice {
 	const rate = "An app that takes 200 ms gets up to %d events a second"
 	if h.MaxConcurrency <= h.Concurrency {

@@ -101,14 +101,18 @@ func retrySentence(h *inbox.Handler) string {
 	if h.MaxAge > 0 {
 		retried = min(retried, h.MaxAge)
 	}
+
+	const day = 24 * time.Hour
 	span := "less than 2 minutes"
 	switch {
+	case retried >= 2*day:
+		span = fmt.Sprintf("about %.0f days", retried.Hours()/day.Hours())
 	case retried >= 2*time.Hour:
 		span = fmt.Sprintf("about %.0f hours", retried.Hours())
 	case retried >= 2*time.Minute:
 		span = fmt.Sprintf("about %.0f minutes", retried.Minutes())
 	}
-	return "A failed event is retried for " + span + ", and then waits for you to send it again."
+	return "A failed event is retried for " + span + ", and then waits for you."
 }
 
 // exceptions limits the sentences on each event and its retries.
