@@ -95,7 +95,7 @@ type backlog struct {
 	ignoresMost  bool // four of five events
 }
 
-// TestBacklog sends one backlog to two equal apps: one with 10 slots, and one with a max_concurrency of 64. It checks
+// TestBacklog sends one backlog to two equal apps: one with 10 slots, and one with the defaults. It checks
 // what they suffer, and with -v prints their rates and waits. The two fast cases need the processors for themselves.
 func TestBacklog(t *testing.T) {
 	const short, long = time.Minute, 5 * time.Minute
@@ -126,8 +126,8 @@ func (b *backlog) run(t *testing.T) {
 	provider := emptyApp(t)
 	p := provider.start(b.instances)
 	apps := map[string]*limitedApp{}
-	apps["stripe"] = connectPaused(t, p, "stripe", "--secret-file "+rig.TempFile(t, secret), b.limits)
-	apps["rising"] = connectPaused(t, p, "rising", "--source stripe --max-concurrency 64", b.limits)
+	apps["stripe"] = connectPaused(t, p, "stripe", "--concurrency 10 --secret-file "+rig.TempFile(t, secret), b.limits)
+	apps["rising"] = connectPaused(t, p, "rising", "--source stripe", b.limits)
 	for group := range b.keys / 8 {
 		types := slices.Repeat([]string{updated}, b.perKey)
 		if b.ignoresMost {

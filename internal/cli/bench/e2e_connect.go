@@ -45,8 +45,8 @@ var connectRuns = []connectRun{
 		kind: e2eKind{slots: defaultConcurrency, rate: 150, appTakes: 200 * time.Millisecond, share: 80},
 	},
 	{
-		flag: "rising", name: "e2e, connect with --max-concurrency, an app of 200 ms",
-		kind: e2eKind{slots: defaultConcurrency, rising: true, appTakes: 200 * time.Millisecond},
+		flag: "rising", name: "e2e, connect, an app of 200 ms",
+		kind: e2eKind{slots: defaultConcurrency, appTakes: 200 * time.Millisecond},
 	},
 }
 

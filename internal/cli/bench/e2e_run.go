@@ -30,8 +30,7 @@ type e2eKind struct {
 	setUp         setUp
 
 	share    int           // the run has this fraction of --messages, such as 40 for a fortieth; 0 means all
-	slots    int           // the handler's concurrency; 0 means --concurrency
-	rising   bool          // its max_concurrency is --concurrency
+	slots    int           // the handler's concurrency, which can rise to --concurrency; 0 means that from the start
 	oneKey   bool          // all events have the same ordering key
 	perKey   int           // unless 0, each ordering key has this number of events in a row
 	backlog  bool          // the handler is paused while the events arrive, and only their delivery is measured
@@ -219,7 +218,7 @@ func (cmd *e2eCommand) arrangeHandlers(ctx context.Context, conn *pgx.Conn, kind
 	batch := &pgx.Batch{}
 	batch.Queue(`UPDATE handler SET deleted_at = now() WHERE name LIKE 'bench-copy-%' AND deleted_at IS NULL`)
 	batch.Queue(`UPDATE handler SET max_concurrency = CASE WHEN $1 THEN $2 ELSE 0 END WHERE name = 'bench'`,
-		kind.rising, cmd.Concurrency)
+		kind.slots > 0, cmd.Concurrency)
 	batch.Queue(`
 INSERT INTO handler (name, url, sources, message_types, secrets, concurrency, timeout, max_retry_count,
                      backoff_base, backoff_cap)
