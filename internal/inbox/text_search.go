@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"bytes"
+	"iter"
 	"strconv"
 	"strings"
 	"unicode"
@@ -72,16 +73,33 @@ func (t *Text) In(m *Message, signature string) bool {
 	return t.in([]byte(m.Headers.Path())) || t.in([]byte(m.Headers.Query())) || t.in(shown[shown.notesEnd():])
 }
 
-// in scans text up to three times: unchanged, with escapes decoded, and as form data, in which + means a space.
-func (t *Text) in(text []byte) bool {
-	has := func(b byte) bool { return bytes.IndexByte(text, b) >= 0 }
-	return t.scan(text, false, false) ||
-		((has('\\') || has('%')) && t.scan(text, true, false)) ||
-		(t.spaced && has('+') && t.scan(text, true, true))
+func (t *Text) in(text []byte) bool { return t.scanAll(text, nil) }
+
+// Matches yields the start and the end of each occurrence in text. It can yield one up to three times.
+func (t *Text) Matches(text []byte) iter.Seq2[int, int] {
+	return func(yield func(start, end int) bool) {
+		t.scanAll(text, func(start, end int) bool { return !yield(start, end) })
+	}
 }
 
-// scan makes one pass over text, normalizing it in the same way as NewText.
-func (t *Text) scan(text []byte, decode, form bool) bool {
+// scanAll scans text up to three times: unchanged, with escapes decoded, and as form data, in which + means a space.
+func (t *Text) scanAll(text []byte, accept func(start, end int) bool) bool {
+	has := func(b byte) bool { return bytes.IndexByte(text, b) >= 0 }
+	return t.scan(text, false, false, accept) ||
+		((has('\\') || has('%')) && t.scan(text, true, false, accept)) ||
+		(t.spaced && has('+') && t.scan(text, true, true, accept))
+}
+
+// scan makes one pass over text, normalizing it in the same way as NewText. It ends at the first match that accept
+// takes. If accept is nil, any match counts.
+func (t *Text) scan(text []byte, decode, form bool, accept func(start, end int) bool) bool {
+	var (
+		starts []int // a ring with the positions of the latest characters; nil without accept
+		read   int   // characters
+	)
+	if accept != nil {
+		starts = make([]int, len(t.runes))
+	}
 	matched, afterSpace := 0, false
 	for i := 0; i < len(text); {
 		if matched == 0 {
@@ -108,11 +126,19 @@ func (t *Text) scan(text []byte, decode, form bool) bool {
 		}
 		if afterSpace && matched > 0 && isWord(r) && isWord(t.runes[matched-1]) {
 			matched = t.step(matched, ' ')
+			read++
 		}
 		matched = t.step(matched, unicode.ToLower(r))
 		afterSpace = false
+		if accept != nil {
+			starts[read%len(starts)] = i - n
+			read++
+		}
 		if matched == len(t.runes) {
-			return true
+			if accept == nil || accept(starts[read%len(starts)], i) {
+				return true
+			}
+			matched = t.border[matched-1]
 		}
 	}
 	return false

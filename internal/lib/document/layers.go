@@ -8,6 +8,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"iter"
 	"regexp"
 	"slices"
 	"time"
@@ -51,6 +52,9 @@ type Finder struct {
 	// Match reports whether a UTF-8 text contains what is searched. The text may have invalid bytes. Match must not keep
 	// it, and must itself accept "+" for a space.
 	Match func(text []byte) bool
+	// Whole yields the start and the end of each match in a text for which Match is true. If it is set, a match doesn't
+	// count if it is only a part of a longer word, number or address.
+	Whole func(text []byte) iter.Seq2[int, int]
 	// Text is what is searched. It tells which decodings can't produce a match, and are skipped.
 	Text string
 	// Timeout limits the search of one document, unless it is 0.
@@ -71,7 +75,7 @@ func (f Finder) Find(doc []byte, contentType string) (bool, error) {
 		}
 	}
 	s.minBase64 = max(s.minBase64*4/3, 8)
-	if !s.isASCII {
+	if s.readsCharsets() {
 		s.declare(charsetOf(contentType))
 	}
 	if s.document(doc, layer{}) {
@@ -105,12 +109,18 @@ type layer struct {
 	spaced     bool   // "+" was replaced by a space
 	kept       string // escapes that start with these characters are no longer decoded
 	continued  bool   // it is a later window, which can start anywhere
+	cut        bool   // another window follows, so it can end anywhere
+
+	hasDecodedPlus bool // a "+" in it may have been escaped, and is then no space
 }
 
 func (l layer) below() layer {
 	l.depth++
 	return l
 }
+
+// readsCharsets reports whether the charset matters. Even beside ASCII, it tells which neighbors are letters.
+func (s *finding) readsCharsets() bool { return !s.isASCII || s.Whole != nil }
 
 func (s *finding) skip(reason error) {
 	if s.err == nil {
@@ -136,7 +146,9 @@ func (s *finding) document(doc []byte, l layer) bool {
 		l.guessed = true
 	}
 	for ; len(doc) > windowSize && !s.stopped; doc, l.continued = doc[windowSize-windowOverlap:], true {
-		if s.window(doc[:windowSize], l) {
+		part := l
+		part.cut = true
+		if s.window(doc[:windowSize], part) {
 			return true
 		}
 	}
@@ -192,7 +204,9 @@ func (s *finding) stream(from io.Reader, l layer) (found bool, err error) {
 	var window bytes.Buffer
 	for !s.stopped {
 		_, err := io.CopyN(&window, from, int64(windowSize-window.Len()))
-		if s.window(window.Bytes(), l) {
+		part := l
+		part.cut = l.cut || err == nil
+		if s.window(window.Bytes(), part) {
 			return true, nil
 		}
 		if errors.Is(err, io.EOF) {
@@ -211,7 +225,7 @@ func (s *finding) stream(from io.Reader, l layer) (found bool, err error) {
 func (s *finding) window(text []byte, l layer) bool {
 	if isBinary(text) {
 		if l.guessed {
-			return s.show(text)
+			return s.show(text, l)
 		}
 		s.skip(errBinary) // a part of it can still be text, such as the fields beside a file
 	}
@@ -230,8 +244,8 @@ func isASCII(text []byte) bool {
 	return !slices.ContainsFunc(text, func(b byte) bool { return b >= utf8.RuneSelf })
 }
 
-func (s *finding) show(text []byte) bool {
-	return s.spend(len(text)) && s.Match(text)
+func (s *finding) show(text []byte, l layer) bool {
+	return s.spend(len(text)) && s.Match(text) && (s.Whole == nil || s.hasWhole(text, l))
 }
 
 // spend counts work in bytes, and reports whether the search may continue.
@@ -257,10 +271,10 @@ func (s *finding) text(text []byte, l layer) bool {
 			s.skip(errNested)
 			return false
 		}
-		if found := s.show(text); found || s.stopped {
+		if found := s.show(text, l); found || s.stopped {
 			return found
 		}
-		if !s.isASCII && !l.converted && s.inCharsets(text, l) {
+		if s.readsCharsets() && !l.converted && s.inCharsets(text, l) {
 			return true
 		}
 		// Once "%2B" is decoded, Match can't tell it from a space.
@@ -273,15 +287,18 @@ func (s *finding) text(text []byte, l layer) bool {
 		if s.ownEscapes != "" && l.kept == "" {
 			literal := l.below()
 			literal.kept = s.ownEscapes
+			literal.hasDecodedPlus = true
 			if rest, changed := removeEscapes(text, literal.kept, false); changed && s.text(rest, literal) {
 				return true
 			}
 		}
+		pluses := s.countPluses(text)
 		var changed bool
 		text, changed = removeEscapes(text, l.kept, isCopy)
 		if !changed {
 			return l.kept == "" && s.inBase64(text, l)
 		}
+		l.hasDecodedPlus = l.hasDecodedPlus || s.countPluses(text) > pluses
 	}
 }
 
@@ -306,7 +323,7 @@ func (s *finding) inCharsets(text []byte, l layer) bool {
 	}
 	charsets := s.charsets
 	// A window can start and end within a character.
-	if len(charsets) == 0 && !utf8.Valid(trimPartialRunes(text)) {
+	if len(charsets) == 0 && !s.isASCII && !utf8.Valid(trimPartialRunes(text)) {
 		charsets = []encoding.Encoding{charmap.Windows1252}
 		if !l.guessed {
 			s.skip(errCharset)
@@ -354,6 +371,7 @@ func (s *finding) inBase64(text []byte, l layer) bool {
 	below.continued = false
 	var decoded []byte
 	for start, end := range base64Runs(text, s.minBase64) {
+		below.cut = l.cut && len(text)-end < 16
 		shifts := 1
 		if l.continued && start < 16 { // the window may have cut the base64, or an escape in it
 			shifts = 4

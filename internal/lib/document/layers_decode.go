@@ -19,10 +19,19 @@ var quotedPrintable = [][]byte{[]byte("quoted-printable"), []byte("Quoted-Printa
 // that encoding. It keeps escapes that start with a character in except, and reports whether it has decoded any. If
 // inPlace is true, it overwrites text.
 func removeEscapes(text []byte, except string, inPlace bool) (_ []byte, changed bool) {
-	starts := `\%&`
+	return removeEscapesOf(escapeStarts(text), text, except, inPlace)
+}
+
+// escapeStarts returns the characters with which the escapes in a text start.
+func escapeStarts(text []byte) string {
 	if slices.ContainsFunc(quotedPrintable, func(name []byte) bool { return bytes.Contains(text, name) }) {
-		starts += "="
+		return `\%&=`
 	}
+	return `\%&`
+}
+
+// removeEscapesOf is like removeEscapes, for a part of a text whose escapeStarts are known.
+func removeEscapesOf(starts string, text []byte, except string, inPlace bool) (_ []byte, changed bool) {
 	var (
 		plain  []byte
 		copied int // text[:copied] is in plain
