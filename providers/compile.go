@@ -61,6 +61,20 @@ func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *
 		v.authentic = s.compileAuthentic(b, v.scheme, ring)
 	}
 	v.required = compileAll(b, s.require)
+	s.compileIdentities(v)
+	v.storedItems = s.newStoredItems(secrets)
+	for _, h := range s.handshake {
+		v.handshakes = append(v.handshakes, h.compile(b))
+	}
+	if s.urlCheck {
+		v.handshakes = append(v.handshakes, urlCheck)
+	}
+	return v
+}
+
+// compileIdentities prepares the reading of ids, types and keys, of whole requests and of their items.
+func (s *spec) compileIdentities(v *Verifier) {
+	b := v.build
 	v.whole = s.compileIdentity(b, s.identity)
 	v.whole.typeRule = v.compileTypeRule(s.identity, v.whole.kind)
 	v.each = v.whole
@@ -75,14 +89,6 @@ func (s *spec) compile(r *reader, secrets []inbox.Secret, remote *keys.Remote) *
 	} else {
 		v.whole.itemTypes = s.compileItemTypes(b)
 	}
-	v.storedItems = s.newStoredItems(secrets)
-	for _, h := range s.handshake {
-		v.handshakes = append(v.handshakes, h.compile(b))
-	}
-	if s.urlCheck {
-		v.handshakes = append(v.handshakes, urlCheck)
-	}
-	return v
 }
 
 // configValues returns the source's config, with the sheet's defaults.

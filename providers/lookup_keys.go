@@ -126,7 +126,7 @@ func (s *spec) checkLookupPlace(p place) error {
 		return errors.New("is a header that inboxd doesn't store")
 	case p.kind == inPayload && s.payload.in == nil:
 		return errors.New("never has a value, because the source's sheet has no payload: use {json:…}")
-	case p.kind == inOpened && s.signature.scheme != "wechatpay" && s.signature.scheme != "app-store":
+	case p.kind == inOpened && !s.signature.opensEvent():
 		return errors.New("never has a value, because the provider doesn't encrypt or wrap its events: use {json:…}")
 	}
 	return nil

@@ -57,6 +57,9 @@ func storedRequest(m *inbox.Message, withHeaders bool) *Request {
 	return r
 }
 
+// opensEvent reports whether the scheme decrypts or unwraps the event.
+func (s *signatureSpec) opensEvent() bool { return s.scheme == "wechatpay" || s.scheme == "app-store" }
+
 // openStored returns the document that the scheme would open, without verifying it, or nil if it can't be opened.
 func (s *spec) openStored(body []byte, secrets []inbox.Secret) []byte {
 	outer, ok := document.ReadJSON(string(trimBOM(body)))
