@@ -49,7 +49,7 @@ func (s *server) EraseMessage(
 	discard := or(request.Body.DiscardUnfinished, false)
 	if or(in.DryRun, false) {
 		report, err = s.cfg.Store.PlanEraseMessage(ctx, id, discard)
-	} else if err = checkErasureReason(in.Reason, in.Note, ""); err == nil {
+	} else if err = s.checkErasureReason(in.Reason, in.Note, inbox.ErasureFilter{}); err == nil {
 		by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
 		report, err = s.cfg.Store.EraseMessage(ctx, by, id, discard, confirmed)
 		if err == nil && discard {
@@ -60,20 +60,6 @@ func (s *server) EraseMessage(
 		return nil, orNotFound(err, "message", request.ID)
 	}
 	return EraseMessage200JSONResponse(showErasureReport(report)), nil
-}
-
-// checkErasureReason requires a reason. It refuses a reason or a note that contains the text to be erased, because the
-// audit log would keep it.
-func checkErasureReason(reason, note *string, text string) error {
-	if strings.TrimSpace(or(reason, "")) == "" {
-		return invalid("reason", "is required, because an erasure can't be undone")
-	}
-	for field, value := range map[string]*string{"reason": reason, "note": note} {
-		if text != "" && inbox.NewText(text).In(&inbox.Message{Body: []byte(or(value, ""))}, "") {
-			return invalid(field, "contains the text to be erased, which the audit log would keep; refer to a ticket instead")
-		}
-	}
-	return nil
 }
 
 // CreateErasure handles POST /erasures.
@@ -102,7 +88,7 @@ func (s *server) CreateErasure(
 	if in.Cursor != nil {
 		return nil, invalid("cursor", "is allowed only for a dry run")
 	}
-	if err := checkErasureReason(in.Reason, in.Note, filter.Text); err != nil {
+	if err := s.checkErasureReason(in.Reason, in.Note, filter); err != nil {
 		return nil, err
 	}
 	by := withReason(actor(ctx), &Reason{Reason: in.Reason, Note: in.Note})
@@ -228,13 +214,18 @@ func showErasure(e *inbox.Erasure) Erasure {
 		Erased: e.Erased, Discarded: e.Discarded, Quarantined: e.Quarantined, Left: e.Left,
 		LeftMessages: showNumbers(e.LeftMessages), Unsearched: some(e.Unsearched),
 		UnsearchedDetail: some(e.UnsearchedDetail), NewMatches: some(e.NewMatches), Skipped: some(e.Skipped),
-		NewMessages: formatMessages(e.NewMessages),
+		NewMessages: formatMessages(e.NewMessages), LeftRequests: formatMessages(e.LeftRequests),
+		PartialMatches: some(e.PartialMatches), PartialMessages: formatMessages(e.PartialMessages),
+		PartialRequests: formatMessages(e.PartialRequests),
 	}
 }
 
 func showErasureReport(r inbox.ErasureReport) ErasureReport {
 	report := ErasureReport{Messages: make([]ErasureItem, len(r.Messages)), Quarantined: showNumbers(r.Quarantined)}
 	report.Selection = some(r.Selection)
+	report.PartialMessages = formatMessages(r.PartialMessages)
+	report.PartialRequests = formatMessages(r.PartialRequests)
+	report.LeftRequests = formatMessages(r.LeftRequests)
 	for i, m := range r.Messages {
 		report.Messages[i] = ErasureItem{
 			ID: inbox.FormatMessage(m.ID), ReceivedAt: m.ReceivedAt.UTC(), Source: m.Source, MessageType: m.MessageType,

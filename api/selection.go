@@ -41,17 +41,28 @@ func (s *server) selection(ctx context.Context, in any) (sel selection, err erro
 	if checkTimeRange(sel.DeliveredFrom, sel.DeliveredTo) != nil {
 		return sel, invalid("delivered_to", "must be after the start of that period")
 	}
-	if len(set.Messages) > maxSelected {
-		return sel, invalid("messages", fmt.Sprintf("must have at most %d items", maxSelected))
+	if sel.Messages, err = s.messageNumbers("messages", set.Messages); err != nil {
+		return sel, err
 	}
-	for i, number := range set.Messages {
-		id, err := s.messageReference(number)
-		if err != nil {
-			return sel, invalid(fmt.Sprintf("messages[%d]", i), "must be a message number")
-		}
-		sel.Messages = append(sel.Messages, id)
+	if sel.Except, err = s.messageNumbers("except", set.Except); err != nil {
+		return sel, err
 	}
 	return sel, s.checkExpression(sel.Expression)
+}
+
+// messageNumbers reads a filter that names messages.
+func (s *server) messageNumbers(field string, numbers []string) (ids []int64, err error) {
+	if len(numbers) > maxSelected {
+		return nil, invalid(field, fmt.Sprintf("must have at most %d items", maxSelected))
+	}
+	for i, number := range numbers {
+		id, err := s.messageReference(number)
+		if err != nil {
+			return nil, invalid(fmt.Sprintf("%s[%d]", field, i), "must be a message number")
+		}
+		ids = append(ids, id)
+	}
+	return ids, nil
 }
 
 // setStatusList is like setStatuses, for a list.

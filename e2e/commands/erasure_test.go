@@ -7,6 +7,7 @@ import (
 	"compress/gzip"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"net/http"
 	"os/exec"
 	"regexp"
@@ -27,25 +28,31 @@ var (
 	dumpedBytes = regexp.MustCompile(`\\\\x((?:[0-9a-f]{2})+)`)
 )
 
-// dumpedTablesWith runs pg_dump, and returns the tables whose rows contain the text. It decodes and decompresses bytes.
-func dumpedTablesWith(t *testing.T, w *rig.World, text string) (tables []string) {
+// dumpedTables runs pg_dump, and returns the rows of each table in lower case. It decodes and decompresses bytes.
+func dumpedTables(t *testing.T, w *rig.World) map[string]string {
 	t.Helper()
 	dump, err := exec.CommandContext(t.Context(), "pg_dump", "--data-only", "--dbname", w.URL).Output()
 	if err != nil {
 		t.Fatalf("pg_dump: %v", err)
 	}
+	tables := make(map[string]string)
 	for _, table := range dumpedTable.FindAllSubmatch(dump, -1) {
 		rows := dumpedBytes.ReplaceAllFunc(table[0], func(encoded []byte) []byte {
 			decoded, _ := hex.DecodeString(string(encoded[len(`\\x`):]))
 			decoded, _ = inbox.DecodeBody(decoded, inbox.MaxUnpacked)
 			return decoded
 		})
-		if bytes.Contains(bytes.ToLower(rows), []byte(text)) {
-			tables = append(tables, string(table[1]))
-		}
+		tables[string(table[1])] += string(bytes.ToLower(rows))
 	}
-	slices.Sort(tables)
-	return slices.Compact(tables)
+	return tables
+}
+
+// dumpedTablesWith returns the tables of a dump whose rows contain the text.
+func dumpedTablesWith(t *testing.T, w *rig.World, text string) []string {
+	t.Helper()
+	tables := dumpedTables(t, w)
+	maps.DeleteFunc(tables, func(_, rows string) bool { return !strings.Contains(rows, text) })
+	return slices.Sorted(maps.Keys(tables))
 }
 
 // TestErasure spreads a marked text over the database as real traffic does, erases it, and searches a dump and the log.
@@ -115,7 +122,6 @@ func TestErasure(t *testing.T) {
 	i.Expect(t, 2, "messages erase --reason 4711", "either an id or filter flags")
 	i.Say(t, 2, "messages", "erase", "", "--source", "shop", "--reason", "4711")
 	i.Say(t, 2, "messages", "erase", "--text", "", "--source", "shop", "--reason", "4711")
-	i.Expect(t, 0, "messages erase --key 4711 --dry-run", "in the quarantine has no key")
 	i.Expect(t, 2, "messages erase 1 --reason 4711", "write msg_1 or msg_2")
 	i.Expect(t, 2, "messages erase --text "+marked+" --reason for:"+marked, "contains the text to be erased")
 	i.Expect(t, 4, "messages erase parked --reason 4711", "delivery to books is parked")
@@ -152,6 +158,85 @@ func TestErasure(t *testing.T) {
 		t.Errorf("the handler got %d messages, want 5", books.Distinct())
 	}
 	w.CheckClean(t)
+}
+
+// TestErasureIsExact erases one customer by text, one by key and one by expression. Each has a look-alike.
+func TestErasureIsExact(t *testing.T) {
+	t.Parallel()
+	installed.Program(t, "pg_dump")
+	w := rig.NewWorld(t)
+	i := w.Start(t)
+	i.Call(t, http.MethodPost, "/sources", map[string]any{
+		"name": "shop", "provider": "hmac", "secrets": []string{rig.ShopSecret}, "lookup_keys": []string{"{json:email}"},
+		"settings": map[string]any{
+			"signature": map[string]any{"in": "header:X-Signature"}, "items": "json:events",
+			"message_id": "{json:id}",
+		},
+	}, nil)
+	sent := 0
+	post := func(want int, field, address string) {
+		t.Helper()
+		sent++
+		body := fmt.Appendf(nil, `{"events": [{"id": "evt_%d", %q: %q}]}`, sent, field, address)
+		request := rig.ShopRequest(t.Context(), i.Public, "unused", body)
+		if want != http.StatusOK {
+			request.Header.Set("X-Signature", "00")
+		}
+		response, err := http.DefaultClient.Do(request)
+		if err != nil || response.Body.Close() != nil || response.StatusCode != want {
+			t.Fatalf("POST %s = %+v, %v; want %d", body, response, err, want)
+		}
+	}
+	customers := []string{"ann@example.org", "ada@example.org", "eva@example.org"}
+	for _, customer := range customers {
+		for _, status := range []int{http.StatusOK, http.StatusUnauthorized} {
+			post(status, "email", customer)
+			post(status, "email", "jo"+customer)
+		}
+	}
+	post(http.StatusUnauthorized, "cc", "ada@example.org")
+	w.Quarantined(t, 7)
+	number := func(query string) string { return fmt.Sprint(w.Count(t, query)) }
+	joann := number(`SELECT id FROM inbox_message WHERE message_id = 'evt_2'`)
+	copied := number(`SELECT id FROM quarantine WHERE position('"cc"' IN body) > 0`)
+
+	const (
+		byText       = "messages erase --text ann@example.org "
+		byKey        = "messages erase --key ada@example.org "
+		byExpression = "messages erase --expression body.email=='eva@example.org' "
+		partial      = "2 matches in which the text is only a part"
+	)
+	i.Expect(t, 0, byText+"--dry-run", "Would erase 1 message, 1 quarantined request", "Would leave "+partial)
+	i.Expect(t, 0, byText+"--reason 4711", "Not erased: "+partial, "inboxd messages list --messages "+joann+"\n")
+	i.Expect(t, 0, "messages list --messages "+joann, "evt_2")
+
+	i.Expect(t, 2, byKey+"--reason for:ada@example.org", "contains the key")
+	i.Expect(t, 0, byKey+"--dry-run", "Would erase 1 message, 1 quarantined request", "Would leave 1 quarantined request")
+	i.Expect(t, 1, byKey+"--reason 4711", "Not erased: 1 quarantined request", "Quarantined: "+copied+".")
+	i.Expect(t, 0, "quarantine get "+copied+" --body", `"cc"`)
+	i.Expect(t, 0, "quarantine delete "+copied)
+	i.Expect(t, 0, byKey+"--reason 4711")
+
+	i.Expect(t, 2, byExpression+"--reason for:eva@example.org", "contains a value from the expression")
+	i.Expect(t, 0, byExpression+"--reason 4711")
+
+	// Each address is left only as the end of its look-alike's.
+	dump := dumpedTables(t, w)
+	for _, customer := range customers {
+		var whole []string
+		for _, table := range slices.Sorted(maps.Keys(dump)) {
+			other := strings.Count(dump[table], "jo"+customer)
+			if strings.Count(dump[table], customer) != other {
+				t.Errorf("after the erasure, %s is in the table %s", customer, table)
+			}
+			if other > 0 {
+				whole = append(whole, table)
+			}
+		}
+		if want := []string{"inbox_message", "lookup_value", "quarantine"}; !slices.Equal(whole, want) {
+			t.Errorf("jo%s is in the tables %q, want %q", customer, whole, want)
+		}
+	}
 }
 
 // erasureCases are the cases of TestContractOfEveryOperation for erasures. They erase a test event of the source mock.

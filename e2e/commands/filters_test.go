@@ -101,6 +101,8 @@ func (w *filterWorld) value(t *testing.T, p filterPlace) any {
 		return `body.text == "alpha.text"`
 	case "messages":
 		return []string{w.numbers["alpha"], "999999"}
+	case "except":
+		return []string{w.numbers["omega"], "999999"}
 	case "notices":
 		return false
 	case "error_class", "last_error_class":
@@ -385,7 +387,7 @@ func (w *filterWorld) request(t *testing.T, p filterPlace, filter map[string]any
 		body := rig.Read[map[string]any](t, []byte(p.body))
 		own, _ := body["filter"].(map[string]any)
 		maps.Copy(filter, own)
-		if filter["notices"] != nil { // alone, it doesn't count as a condition
+		if filter["notices"] != nil || filter["except"] != nil { // alone, they don't count as a condition
 			filter["message_type"] = "*"
 		}
 		body["filter"], body["dry_run"] = filter, dry
@@ -433,7 +435,7 @@ func (w *filterWorld) request(t *testing.T, p filterPlace, filter map[string]any
 
 // run returns a command's exit status, and its output or else its error.
 func (w *filterWorld) run(t *testing.T, command string, flags ...string) (int, string) {
-	if w.filter.API == "notices" { // as in request
+	if w.filter.API == "notices" || w.filter.API == "except" { // as in request
 		flags = append(flags, "--type=*")
 	}
 	flags = append(flags, "--json", "--url", w.Admin, "--token", w.Instance.Token)

@@ -50,6 +50,8 @@ type Filter struct {
 
 	NoNotices bool `json:",omitempty"` // omit the messages of OwnSource
 
+	Except []int64 `json:",omitempty"` // omit these messages
+
 	Tenant string `json:",omitempty"` // see Message.Tenant
 
 	// Key selects the messages that a lookup finds, with the keys as JoinKeys returns them. It can be personal data, so
@@ -74,6 +76,16 @@ func (f *Filter) Keys() (keys []string) {
 		}
 	}
 	return keys
+}
+
+// KeyTexts returns the filter's id and keys as a payload would contain them.
+func (f *Filter) KeyTexts() (texts []string) {
+	for _, key := range append(f.Keys(), f.MessageID, f.BizKey, f.OrderingKey) {
+		if key != "" {
+			texts = append(texts, strings.TrimPrefix(strings.TrimSpace(key), "#"))
+		}
+	}
+	return texts
 }
 
 // HasStatus reports whether the filter matches status s.

@@ -83,6 +83,9 @@ type Erasure struct {
 	Left         int64   // matching messages that were not erased
 	LeftMessages []int64 // the first of them
 
+	Spared               // the first of each kind
+	PartialMatches int64 // all partial messages and requests
+
 	// For an erasure with a selection.
 	NewMatches  int64   // matching messages and requests that weren't counted, and so were not erased
 	NewMessages []int64 // the first of those messages
@@ -92,6 +95,14 @@ type Erasure struct {
 	UnsearchedDetail string // names the first of them and the cause
 
 	Source, Handler string // the names of the filter's source and handler
+}
+
+// Spared has the numbers of what contains an erasure's text or key, but isn't selected.
+type Spared struct {
+	// In these, it is only a part of a longer word, number or address.
+	PartialMessages, PartialRequests []int64
+	// These quarantined requests may be the customer's, so the erasure is incomplete.
+	LeftRequests []int64
 }
 
 // ErasureCursor is the position of an erasure. The zero value is the start.
@@ -110,6 +121,7 @@ type ErasureReport struct {
 	NewMessages, NewRequests []int64
 
 	// The remaining fields are set only for an erasure with a filter.
+	Spared
 	Searched  int
 	Undecided int
 	Failure   string         // why the expression first failed; it can quote the expression, so it is never stored

@@ -115,7 +115,7 @@ type Conditions = Partial<Record<Name, unknown>> & { status?: string[] | undefin
 export function selectionText(f: Conditions, hidden: string[] = []): string {
   const time = (at: string) => `${day.format(new Date(at))} ${clock.format(new Date(at))}`
   const text = ({ name, list, value }: ReturnType<typeof given>[number]) => {
-    if (name === 'messages') return plural(value.split(',').length, 'message')
+    if (name === 'messages' || name === 'except') return plural(value.split(',').length, 'message')
     return list === 'time' ? time(value) : name.endsWith('error_class') ? (classes[value] ?? value) : value
   }
   // The status of an answer says more than its class, and 0 stands for no answer.

@@ -44,6 +44,7 @@ const table = {
   last_error_class: { flag: 'last-error-class', clause: 'last failed with %' },
   last_response_status: { flag: 'last-response-status', clause: 'last got the answer %' },
   messages: { flag: 'messages', clause: 'were picked by number (%)', words: 'numbers', list: 'key' },
+  except: { flag: 'except', clause: 'weren’t left out by number (%)' },
   from: { flag: 'from', clause: 'were received since %', list: 'time' },
   to: { flag: 'to', clause: 'were received before %', list: 'time' },
   delivered_from: { flag: 'delivered-from', clause: 'were delivered since %', list: 'time' },

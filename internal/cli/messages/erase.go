@@ -60,9 +60,6 @@ func (cmd *messagesErase) Run(ctx context.Context, c *cli.IO, api *client.Client
 	if c.Keyboard == nil {
 		c.Keyboard = cli.Keyboard(c.Out, c.Err)
 	}
-	if cmd.Key != nil || cmp.Or(cmd.BizKey, cmd.OrderingKey) != nil {
-		fmt.Fprintln(c.Err, "note: a refused request in the quarantine has no key. To erase those too, use --text.")
-	}
 
 	var selection *string // what the operator has confirmed
 	if cmd.DryRun || (c.Keyboard != nil && !cmd.Yes && !cmd.JSON) {
@@ -170,6 +167,9 @@ func (cmd *messagesErase) plan(ctx context.Context, api *client.Client) (client.
 				seenRequests[id] = true
 			}
 		}
+		all.PartialMessages = append(all.PartialMessages, page.PartialMessages...)
+		all.PartialRequests = append(all.PartialRequests, page.PartialRequests...)
+		all.LeftRequests = append(all.LeftRequests, page.LeftRequests...)
 		addSearched(all.Searched, page.Searched)
 		selection.WriteString("," + *page.Selection)
 		all.Selection = new(selection.String()[1:])
@@ -177,9 +177,16 @@ func (cmd *messagesErase) plan(ctx context.Context, api *client.Client) (client.
 		request.Cursor = page.Next
 		all.Next = page.Next
 		if page.Next == nil || (!cmd.DryRun && selection.Len() > maxSelectionSize) {
-			return all, nil
+			break
 		}
 	}
+
+	// One page can spare what another erases, as the copy of a match or because it has a match's id.
+	isCovered := func(id string) bool { return seenMessages[id] || seenRequests[id] }
+	all.PartialMessages = slices.DeleteFunc(all.PartialMessages, isCovered)
+	all.PartialRequests = slices.DeleteFunc(all.PartialRequests, isCovered)
+	all.LeftRequests = slices.DeleteFunc(all.LeftRequests, isCovered)
+	return all, nil
 }
 
 // shownNumbers is how many message numbers a line of a report lists. --json has all of them.
@@ -220,6 +227,8 @@ func writeErasureReport(w io.Writer, r client.ErasureReport, verb string) {
 		fmt.Fprintf(w, "Would leave %s (%s). %s\n", english.Plural(len(left[why]), "message", "messages"),
 			someNumbers(left[why]), cli.Untrusted(why))
 	}
+	writeLeftRequests(w, "Would leave", r.LeftRequests)
+	writePartial(w, "Would leave", len(r.PartialMessages)+len(r.PartialRequests), r.PartialMessages, r.PartialRequests)
 	if s := r.Searched; s != nil {
 		fmt.Fprintf(w, "Searched %d messages and quarantined requests.\n", s.Messages)
 		if s.Failure != nil {

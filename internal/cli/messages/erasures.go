@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
@@ -87,7 +88,8 @@ func awaitErasure(ctx context.Context, c *cli.IO, f *cli.RemoteFlags, api *clien
 		return err
 	}
 	hasUnsearched := e.Unsearched != nil && *e.Unsearched > 0
-	if e.Status != client.JobDone || e.Left > 0 || hasUnsearched || e.NewMatches != nil || e.Skipped != nil {
+	hasLeft := e.Left > 0 || len(e.LeftRequests) > 0 || e.NewMatches != nil || e.Skipped != nil
+	if e.Status != client.JobDone || hasLeft || hasUnsearched {
 		return cli.ExitError(1)
 	}
 	return nil
@@ -102,6 +104,10 @@ func showErasure(c *cli.IO, f cli.PrintFlags, e client.Erasure) error {
 				why = "had an attempt in flight. Erase again"
 			}
 			fmt.Fprintf(w, "Not erased: %s. These messages %s.\n", someNumbers(e.LeftMessages), why)
+		}
+		writeLeftRequests(w, "Not erased:", e.LeftRequests)
+		if e.PartialMatches != nil {
+			writePartial(w, "Not erased:", int(*e.PartialMatches), e.PartialMessages, e.PartialRequests)
 		}
 		if e.NewMatches != nil {
 			fmt.Fprintf(w, "Not erased: %s that the confirmation didn't count. Erase again to include them.\n",
@@ -119,6 +125,38 @@ func showErasure(c *cli.IO, f cli.PrintFlags, e client.Erasure) error {
 		}
 		writeUnsearched(w, e.Unsearched, e.UnsearchedDetail)
 	})
+}
+
+func writeLeftRequests(w io.Writer, verb string, requests []string) {
+	if len(requests) > 0 {
+		fmt.Fprintf(w, "%s %s with the text or key, which the filter doesn't select.\n", verb,
+			english.Plural(len(requests), "quarantined request", "quarantined requests"))
+		writeRequestSteps(w, requests)
+	}
+}
+
+// maxNamed is the number of messages that --messages takes.
+const maxNamed = 500
+
+// writePartial reports the n messages and requests that have the text only inside a longer word.
+func writePartial(w io.Writer, verb string, n int, messages, requests []string) {
+	if n == 0 {
+		return
+	}
+	fmt.Fprintf(w, "%s %s in which the text is only a part of a longer word, number or address.\n", verb,
+		english.Plural(n, "match", "matches"))
+	if len(messages) > 0 {
+		fmt.Fprintf(w, "  List the messages, and erase the customer's by number: inboxd messages list --messages %s\n",
+			strings.Join(messages[:min(len(messages), maxNamed)], ","))
+	}
+	if len(requests) > 0 {
+		writeRequestSteps(w, requests)
+	}
+}
+
+func writeRequestSteps(w io.Writer, requests []string) {
+	fmt.Fprintf(w, "  Quarantined: %s. Read each with `inboxd quarantine get N --body`, and remove the customer's with "+
+		"`inboxd quarantine delete N`.\n", someNumbers(requests))
 }
 
 func erasureTable(w io.Writer, erasures []client.Erasure) {

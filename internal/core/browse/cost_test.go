@@ -85,7 +85,7 @@ func TestSearchReadsASourceOnlyForAMatchInTheHeaders(t *testing.T) {
 			return &inbox.Source{Provider: "none"}, nil
 		}}
 		m := &inbox.Message{Headers: inbox.Headers("User-Agent: Stripe\r\n"), Body: []byte(`{"order": 1}`)}
-		found, err := reader.NewMatcher(text, "", false).Matches(t.Context(), m, "message")
+		found, err := reader.NewMatcher(text, "", false).Find()(t.Context(), m, nil)
 		if err != nil || found != (text != "nothing") || reads != want {
 			t.Errorf("a search for %q = %t, %v, and has read %d sources, want %d", text, found, err, reads, want)
 		}
@@ -95,7 +95,7 @@ func TestSearchReadsASourceOnlyForAMatchInTheHeaders(t *testing.T) {
 		return nil, inbox.ErrUnavailable
 	}}
 	m := &inbox.Message{Headers: inbox.Headers("X-Proof: abc\r\n")}
-	if found, err := failing.NewMatcher("abc", "", false).Matches(t.Context(), m, "message"); found || err == nil {
+	if found, err := failing.NewMatcher("abc", "", false).Find()(t.Context(), m, nil); found || err == nil {
 		t.Errorf("without the source, a search in what may be its signature = %t, %v, want an error", found, err)
 	}
 }

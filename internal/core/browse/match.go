@@ -15,6 +15,7 @@ import (
 type Sheets interface {
 	SignatureHeader(*inbox.Source) string
 	ReadEvent(source *inbox.Source, contentType string, body []byte) (any, error)
+	ReadUnverified(*inbox.Source) func(request *inbox.Message) []inbox.Message
 }
 
 // Reader is what a Matcher needs to read messages.
@@ -35,6 +36,10 @@ type Matcher struct {
 
 	answersUntil *time.Time // nil unless WithAnswers was called
 
+	whole          *TextSearch // nil unless NotingPartial was called
+	partial        map[int64]bool
+	requestReaders map[int64]func(*inbox.Message) []inbox.Message // by source
+
 	examined int
 	failed   []int  // the positions of the messages on which the expression failed, starting at 1
 	failure  string // the error of the first of them
@@ -42,7 +47,10 @@ type Matcher struct {
 
 // NewMatcher returns a Matcher. An empty text or expression matches every message. NewTextSearch explains isAdmin.
 func (r Reader) NewMatcher(text, expression string, isAdmin bool) *Matcher {
-	m := &Matcher{reader: r, expression: expression, sources: make(map[int64]*inbox.Source)}
+	m := &Matcher{
+		reader: r, expression: expression, sources: make(map[int64]*inbox.Source), partial: make(map[int64]bool),
+		requestReaders: make(map[int64]func(*inbox.Message) []inbox.Message),
+	}
 	if text != "" {
 		m.text = NewTextSearch(text, isAdmin)
 	}
@@ -57,39 +65,43 @@ func (f *Matcher) Find() Find {
 	if f.text == nil && f.expression == "" {
 		return nil
 	}
-	return func(ctx context.Context, m *inbox.Message, answers Answers) (bool, error) {
-		return f.matches(ctx, m, "message", answers)
-	}
+	return f.matches
 }
 
-// Matches reports whether a message or a quarantined request matches. kind is as in Candidate.
-func (f *Matcher) Matches(ctx context.Context, m *inbox.Message, kind string) (bool, error) {
-	return f.matches(ctx, m, kind, nil)
-}
-
-func (f *Matcher) matches(ctx context.Context, m *inbox.Message, kind string, answers Answers) (bool, error) {
+func (f *Matcher) matches(ctx context.Context, m *inbox.Message, answers Answers) (bool, error) {
 	f.examined++
 	if m.Headers.IsErased() {
 		return false, nil
 	}
-	if f.text != nil {
-		if found, err := f.hasText(ctx, m, kind, answers); !found {
-			return false, err
-		}
+	if found, err := f.hasText(ctx, m, "message", answers); !found {
+		return false, err
 	}
+	return f.satisfies(ctx, *m)
+}
+
+// satisfies reports whether the expression is true of one of the messages, which count as one for Undecided.
+func (f *Matcher) satisfies(ctx context.Context, messages ...inbox.Message) (bool, error) {
 	if f.expression == "" {
 		return true, nil
 	}
-	source, err := f.Source(ctx, m.SourceID)
+	source, err := f.Source(ctx, messages[0].SourceID)
 	if err != nil {
 		return false, err
 	}
-	answer := f.reader.Expressions.Evaluate(m, source, []string{f.expression})[0]
-	if answer.Failure != "" {
-		f.failed = append(f.failed, f.examined)
-		f.failure = cmp.Or(f.failure, answer.Failure)
+
+	failure := ""
+	for i := range messages {
+		answer := f.reader.Expressions.Evaluate(&messages[i], source, []string{f.expression})[0]
+		if answer.Yes {
+			return true, nil
+		}
+		failure = cmp.Or(failure, answer.Failure)
 	}
-	return answer.Yes, nil
+	if failure != "" {
+		f.failed = append(f.failed, f.examined)
+		f.failure = cmp.Or(f.failure, failure)
+	}
+	return false, nil
 }
 
 // Source returns a source, or nil if it no longer exists.
@@ -106,14 +118,43 @@ func (f *Matcher) Source(ctx context.Context, id int64) (*inbox.Source, error) {
 	return f.sources[id], nil
 }
 
-// hasText reads the message's source only if the search asks for it, which it rarely does.
+// hasText reports whether a message has the text, or there is none. kind is as in Candidate.
 func (f *Matcher) hasText(ctx context.Context, m *inbox.Message, kind string, answers Answers) (bool, error) {
-	if f.reader.Sheets == nil {
-		catalog, err := providers.Embedded()
-		if err != nil {
-			return false, err
+	if f.text == nil {
+		return true, nil
+	}
+
+	found := false
+	err := f.withCandidate(ctx, m, kind, func(c Candidate) {
+		found = f.text.In(c)
+		if found && f.whole != nil && !f.whole.In(c) {
+			f.partial[m.ID] = true
 		}
+	})
+	if err != nil { // the match may be in the signature
+		return false, err
+	}
+	if found {
+		return true, nil
+	}
+	return f.inAnswer(m, answers)
+}
+
+func (f *Matcher) loadSheets() error {
+	if f.reader.Sheets != nil {
+		return nil
+	}
+	catalog, err := providers.Embedded()
+	if err == nil {
 		f.reader.Sheets = catalog
+	}
+	return err
+}
+
+// withCandidate reads the message's source only if the search asks for it, which it rarely does.
+func (f *Matcher) withCandidate(ctx context.Context, m *inbox.Message, kind string, search func(Candidate)) error {
+	if err := f.loadSheets(); err != nil {
+		return err
 	}
 
 	var (
@@ -137,14 +178,8 @@ func (f *Matcher) hasText(ctx context.Context, m *inbox.Message, kind string, an
 		return f.reader.Sheets.ReadEvent(f.reader.Resolve(source), contentType, body)
 	}
 
-	found := f.text.In(c)
-	if errSource != nil { // the match may be in the signature
-		return false, errSource
-	}
-	if found {
-		return true, nil
-	}
-	return f.inAnswer(m, answers)
+	search(c)
+	return errSource
 }
 
 // Undecided returns on how many of the first n messages the expression failed, and the first error. A page ends before
@@ -158,4 +193,9 @@ func (f *Matcher) Undecided(n int) (count int, failure string) {
 }
 
 // Unsearched is like TextSearch.Unsearched.
-func (f *Matcher) Unsearched(n int) (count int, detail string) { return f.text.Unsearched(n) }
+func (f *Matcher) Unsearched(n int) (count int, detail string) {
+	count, detail = f.text.Unsearched(n)
+	// A whole match may be in the part of a body that couldn't be read.
+	partial, partialDetail := f.whole.Unsearched(n)
+	return count + partial, cmp.Or(detail, partialDetail)
+}

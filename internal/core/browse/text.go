@@ -85,7 +85,10 @@ func (s *TextSearch) inHead(c Candidate) string {
 	if s.has([]byte("Content-Type: " + c.ContentType)) {
 		return "header"
 	}
-	if !s.has(c.Headers) { // telling which headers are secret takes longer than searching all of them
+	// Telling which headers are secret takes longer than searching all of them.
+	anywhere := s.finder
+	anywhere.Whole = nil
+	if found, _ := anywhere.Find(c.Headers, ""); !found {
 		return ""
 	}
 	var shown inbox.Headers

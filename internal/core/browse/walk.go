@@ -151,7 +151,7 @@ func (db *DB) steps(
 		}
 		messages = slices.DeleteFunc(messages, func(m *inbox.MessageState) bool {
 			return (f.MessageType != "" && !inbox.Match(f.MessageType, m.MessageType)) ||
-				(f.Tenant != "" && f.Tenant != m.Tenant) ||
+				(f.Tenant != "" && f.Tenant != m.Tenant) || slices.Contains(f.Except, m.ID) ||
 				!f.Within.Source(m.SourceID) || (f.NoNotices && m.Source == inbox.OwnSource)
 		})
 		if more, err := each(messages, rest, looked, turn == len(paths)-1); err != nil || !more || rest == 0 {
@@ -167,7 +167,7 @@ func (db *DB) steps(
 // allCandidatesMatch reports whether a step needs no more candidates than the page has items.
 func allCandidatesMatch(f inbox.Filter, keyed bool) bool {
 	byDelivery := f.HandlerID != 0 || f.ErrorClass != "" || f.ResponseStatus != 0 || f.Job != 0 || !f.DeliveredTo.IsZero()
-	if byDelivery || f.MessageType != "" || f.Tenant != "" {
+	if byDelivery || f.MessageType != "" || f.Tenant != "" || f.Except != nil {
 		return false
 	}
 	if f.Status == inbox.ManualRequired && len(f.Also) == 0 { // its index has neither keys nor sources

@@ -39,6 +39,7 @@ type Common struct {
 	Expression    *string    `api:"expression" personal:"" placeholder:"CEL" help:"Select messages that match this CEL expression, such as 'body.data.object.amount > 1000'."`
 	Text          *string    `api:"text" personal:"" placeholder:"TEXT" help:"Select messages that contain this text in the body, the query or a header, ignoring case. Lists and jobs also search the responses that --keep-answers has stored."`
 	Messages      []string   `api:"messages" stored:"-" placeholder:"N,…" help:"Select only the messages with these numbers."`
+	Except        []string   `api:"except" stored:"-" placeholder:"N,…" help:"Leave out the messages with these numbers."`
 	Notices       *bool      `api:"notices" stored:"-" negatable:"" help:"Include inboxd's own notices, which is the default."`
 }
 
@@ -123,8 +124,10 @@ func (s Set) Given() iter.Seq2[Filter, any] {
 	}
 }
 
-// HasCondition reports whether a filter is given. Notices doesn't count, because it leaves almost everything selected.
+// HasCondition reports whether a filter is given. Notices and Except don't count, because they leave almost everything
+// selected.
 func (s Set) HasCondition() bool {
 	s.Notices = nil
+	s.Except = nil
 	return !reflect.ValueOf(s).IsZero()
 }

@@ -13,7 +13,7 @@ import (
 func (f Filter) storedName() string { return cmp.Or(f.Tag.Get("stored"), f.Name) }
 
 // Stored returns the filters as lists take them, and as jobs and erasures store them. The caller must add the ids of
-// Source, Handler and Messages, which depend on the installation.
+// Source, Handler, Messages and Except, which depend on the installation.
 func (s Set) Stored() (stored inbox.ErasureFilter) {
 	for f, value := range s.Given() {
 		if f.Is("key") {
@@ -47,6 +47,9 @@ func Shown(stored inbox.Filter, source, handler string) Set {
 	}
 	for _, id := range stored.Messages {
 		s.Messages = append(s.Messages, inbox.FormatMessage(id))
+	}
+	for _, id := range stored.Except {
+		s.Except = append(s.Except, inbox.FormatMessage(id))
 	}
 	if stored.NoNotices {
 		s.Notices = new(false)

@@ -68,6 +68,7 @@ type eraser struct {
 	discard      bool
 	allOrNothing bool         // change nothing if a message has to be left
 	confirmed    *counted.Set // if set, nothing else is erased
+	except       []int64      // these messages stay, even if they have the id of an erased one
 
 	targets  []*inbox.MessageState // the given messages and their relatives, with headers
 	erasable []*inbox.MessageState // the targets that are not left
@@ -83,7 +84,7 @@ func (e *eraser) erase(ctx context.Context, tx pgx.Tx, messages, requests []int6
 	if _, err := tx.Exec(ctx, lockErasures); err != nil {
 		return err
 	}
-	if e.targets, err = withRelatives(ctx, tx, messages); err != nil {
+	if err := e.readTargets(ctx, tx, messages); err != nil {
 		return err
 	}
 	if err := delivery.LockReplays(ctx, tx, numbersOf(e.targets)...); err != nil {
@@ -105,9 +106,15 @@ func (e *eraser) erase(ctx context.Context, tx pgx.Tx, messages, requests []int6
 	})
 }
 
+func (e *eraser) readTargets(ctx context.Context, conn pg.Conn, messages []int64) error {
+	all, err := withRelatives(ctx, conn, messages)
+	e.targets = slices.DeleteFunc(all, func(m *inbox.MessageState) bool { return slices.Contains(e.except, m.ID) })
+	return err
+}
+
 // plan fills in the report that erase would produce. It takes no locks.
 func (e *eraser) plan(ctx context.Context, conn pg.Conn, messages, requests []int64) (err error) {
-	if e.targets, err = withRelatives(ctx, conn, messages); err != nil {
+	if err := e.readTargets(ctx, conn, messages); err != nil {
 		return err
 	}
 	unfinished, err := unfinishedOf(ctx, conn, e.targets)

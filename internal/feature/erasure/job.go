@@ -33,6 +33,9 @@ const maxLeftMessages = 1000
 type storedFilter struct {
 	inbox.Filter
 	Bound bool `json:",omitempty"` // the column selection narrows the erasure
+	// Exact keeps 0.5.0 from running the erasure. It would erase a text inside longer words, and miss the quarantined
+	// requests that have a key.
+	Exact bool `json:",omitempty"`
 }
 
 const insertErasure = `
@@ -45,6 +48,7 @@ RETURNING id, created_at`
 // CreateErasure stores an erasure for the leader to run. It moves the personal conditions out of e.Filter. They are
 // stored only while the erasure runs, and encrypted if there is a key, because the WAL and backups outlast the row.
 func (db *DB) CreateErasure(ctx context.Context, by inbox.Actor, e *inbox.Erasure) error {
+	exact := searchesContent(e.Filter)
 	personal := make(map[string]string)
 	for name, value := range filters.Personal(&e.Filter) {
 		if *value != "" {
@@ -55,7 +59,7 @@ func (db *DB) CreateErasure(ctx context.Context, by inbox.Actor, e *inbox.Erasur
 	e.By = by
 	e.Status = inbox.JobRunning
 	e.SearchedBy = append([]string{}, slices.Sorted(maps.Keys(personal))...)
-	filter, err := json.Marshal(storedFilter{Filter: e.Filter.Filter, Bound: e.Selection != ""})
+	filter, err := json.Marshal(storedFilter{Filter: e.Filter.Filter, Bound: e.Selection != "", Exact: exact})
 	if err != nil {
 		return fmt.Errorf("create an erasure: %w", err)
 	}
@@ -91,6 +95,7 @@ const (
 SELECT id, filter, coalesce(search, ''), searched_by, discard, actor, coalesce(token_id, 0), reason, note, status,
        error, created_at, finished_at, top, in_messages, cursor, searched, undecided, erased, discarded, quarantined,
        left_count, left_messages, unsearched, unsearched_detail, new_matches, new_messages, new_requests, skipped,
+       partial_matches, partial_messages, partial_requests, left_requests,
        coalesce((SELECT name FROM source AS s WHERE s.id = (e.filter ->> 'SourceID')::bigint), ''),
        coalesce((SELECT name FROM handler AS h WHERE h.id = (e.filter ->> 'HandlerID')::bigint), '')
 FROM erasure AS e
@@ -120,7 +125,8 @@ func scanErasure(row pgx.CollectableRow) (e storedErasure, err error) {
 	err = row.Scan(&e.ID, &filter, &e.search, &e.SearchedBy, &e.Discard, &e.By.Name, &e.By.TokenID, &e.By.Reason,
 		&e.By.Note, &e.Status, &e.Error, &e.CreatedAt, &finished, &e.top, &e.cursor.InMessages, &e.cursor.After,
 		&e.Searched, &e.Undecided, &e.Erased, &e.Discarded, &e.Quarantined, &e.Left, &e.LeftMessages, &e.Unsearched,
-		&e.UnsearchedDetail, &e.NewMatches, &e.NewMessages, &e.newRequests, &e.Skipped, &e.Source, &e.Handler)
+		&e.UnsearchedDetail, &e.NewMatches, &e.NewMessages, &e.newRequests, &e.Skipped, &e.PartialMatches,
+		&e.PartialMessages, &e.PartialRequests, &e.LeftRequests, &e.Source, &e.Handler)
 	e.FinishedAt = pg.OrZero(finished)
 	decoder := json.NewDecoder(bytes.NewReader(filter))
 	decoder.DisallowUnknownFields() // ignoring a condition would erase more than the operator asked for
@@ -210,7 +216,8 @@ SET in_messages = @in_messages, cursor = @cursor, error = '', searched = searche
     undecided = undecided + @undecided, erased = erased + @erased, discarded = discarded + @discarded,
     quarantined = quarantined + @quarantined, left_count = @left_count, left_messages = @left_messages,
     new_matches = @new_matches, new_messages = @new_messages, new_requests = @new_requests,
-    unsearched = unsearched + @unsearched,
+    partial_matches = @partial_matches, partial_messages = @partial_messages, partial_requests = @partial_requests,
+    left_requests = @left_requests, unsearched = unsearched + @unsearched,
     unsearched_detail = coalesce(nullif(unsearched_detail, ''), @unsearched_detail),
     status = CASE WHEN @done THEN 'done' ELSE status END, finished_at = CASE WHEN @done THEN now() END,
     search = CASE WHEN NOT @done THEN search END
@@ -276,6 +283,9 @@ func (db *DB) openSearch(e *storedErasure) string {
 
 func (db *DB) stepErasure(ctx context.Context, job *storedErasure) error {
 	if job.cursor == (inbox.ErasureCursor{}) {
+		if wait, err := db.awaitIndexing(ctx, job); wait || err != nil {
+			return pg.MapError(err)
+		}
 		if wait, err := db.awaitSpool(ctx, job); wait || err != nil {
 			return pg.MapError(err)
 		}
@@ -284,7 +294,7 @@ func (db *DB) stepErasure(ctx context.Context, job *storedErasure) error {
 	if err != nil {
 		return pg.MapError(err)
 	}
-	e := eraser{by: job.By, job: job.ID, discard: job.Discard}
+	e := eraser{by: job.By, job: job.ID, discard: job.Discard, except: job.Filter.Except}
 	if e.confirmed, err = db.countedFor(ctx, job); err != nil {
 		return pg.MapError(err)
 	}
@@ -337,6 +347,13 @@ func progressArgs(job *storedErasure, r inbox.ErasureReport) pgx.StrictNamedArgs
 	}
 	newMessages, moreMessages := addNumbers(job.NewMessages, r.NewMessages)
 	newRequests, moreRequests := addNumbers(job.newRequests, r.NewRequests)
+
+	spared := withoutErased(job.Spared, r)
+	partial := job.PartialMatches - countPartial(job.Spared) + countPartial(spared) + countPartial(r.Spared)
+	spared.PartialMessages, _ = addNumbers(spared.PartialMessages, r.PartialMessages)
+	spared.PartialRequests, _ = addNumbers(spared.PartialRequests, r.PartialRequests)
+	spared.LeftRequests, _ = addNumbers(spared.LeftRequests, r.LeftRequests)
+
 	next := pg.OrZero(r.Next)
 	return pgx.StrictNamedArgs{
 		"id": job.ID, "in_messages": next.InMessages, "cursor": next.After, "done": r.Next == nil,
@@ -344,6 +361,11 @@ func progressArgs(job *storedErasure, r inbox.ErasureReport) pgx.StrictNamedArgs
 		"quarantined": len(r.Quarantined), "left_count": left, "left_messages": listed,
 		"unsearched": r.Unsearched, "unsearched_detail": r.UnsearchedDetail,
 		"new_matches": job.NewMatches + moreMessages + moreRequests, "new_messages": newMessages,
-		"new_requests": newRequests,
+		"new_requests": newRequests, "partial_matches": partial, "partial_messages": spared.PartialMessages,
+		"partial_requests": spared.PartialRequests, "left_requests": spared.LeftRequests,
 	}
+}
+
+func countPartial(s inbox.Spared) int64 {
+	return int64(len(s.PartialMessages) + len(s.PartialRequests))
 }

@@ -70,13 +70,16 @@ func (e *Runner) step(ctx context.Context, id int64) (bool, error) {
 		e.Ready()
 	}
 	switch {
-	case erasure.Status == inbox.JobRunning && erasure.Error == waitsForSpool:
+	case erasure.Status == inbox.JobRunning && (erasure.Error == waitsForSpool || erasure.Error == waitsForIndexing):
 		return false, nil
 	case erasure.Status == inbox.JobFailed:
 		e.Logger.Error().Int64("erasure", id).Str("error", erasure.Error).Msg("an erasure has failed")
 	case erasure.Status == inbox.JobEnded && erasure.Left > 0:
 		e.Logger.Warn().Int64("erasure", id).Int64("erased", erasure.Erased).Int64("left", erasure.Left).
 			Msg("an erasure has left messages that have unfinished deliveries")
+	case erasure.Status == inbox.JobEnded && len(erasure.LeftRequests) > 0:
+		e.Logger.Warn().Int64("erasure", id).Int64("erased", erasure.Erased).Int("left", len(erasure.LeftRequests)).
+			Msg("an erasure has left quarantined requests that contain its text or key")
 	case erasure.Status == inbox.JobEnded && erasure.NewMatches+erasure.Skipped > 0:
 		e.Logger.Warn().Int64("erasure", id).Int64("erased", erasure.Erased).Int64("new_matches", erasure.NewMatches).
 			Int64("skipped", erasure.Skipped).Msg("an erasure has left what had changed since its dry run")

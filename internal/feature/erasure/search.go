@@ -4,13 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"reflect"
 	"slices"
-	"strings"
-	"time"
-
-	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/core/counted"
@@ -27,7 +21,7 @@ const erasurePageSize = 200
 func (db *DB) PlanErasure(
 	ctx context.Context, f inbox.ErasureFilter, discard bool, from inbox.ErasureCursor,
 ) (inbox.ErasureReport, error) {
-	e := eraser{discard: discard}
+	e := eraser{discard: discard, except: f.Except}
 	page, err := db.searchForErasure(ctx, f, from, math.MaxInt64)
 	if err == nil {
 		err = e.plan(ctx, db.pool, page.messages, page.requests)
@@ -58,12 +52,14 @@ type erasurePage struct {
 	matcher *browse.Matcher
 
 	messages, requests []int64 // the matches
+	spared             inbox.Spared
 	searched           int
 	next               *inbox.ErasureCursor // nil at the end
 }
 
 // complete adds the progress of the search to a report.
 func (p *erasurePage) complete(r inbox.ErasureReport) inbox.ErasureReport {
+	r.Spared = withoutErased(p.spared, r)
 	r.Searched = p.searched
 	r.Next = p.next
 	r.Undecided, r.Failure = p.matcher.Undecided(p.searched)
@@ -71,14 +67,27 @@ func (p *erasurePage) complete(r inbox.ErasureReport) inbox.ErasureReport {
 	return r
 }
 
+// withoutErased omits what a step has erased nevertheless, as the copy of a match or because it has a match's id.
+func withoutErased(spared inbox.Spared, r inbox.ErasureReport) inbox.Spared {
+	isErased := func(id int64) bool {
+		isItem := func(item inbox.ErasureItem) bool { return item.ID == id && item.Left == "" }
+		return slices.Contains(r.Quarantined, id) || slices.ContainsFunc(r.Messages, isItem)
+	}
+	without := func(ids []int64) []int64 { return slices.DeleteFunc(slices.Clone(ids), isErased) }
+	return inbox.Spared{
+		PartialMessages: without(spared.PartialMessages), PartialRequests: without(spared.PartialRequests),
+		LeftRequests: without(spared.LeftRequests),
+	}
+}
+
 // searchForErasure finds the next matches with numbers below top. The quarantine comes first. Otherwise a request that
 // an operator accepts meanwhile would become a message that the search has already passed.
 func (db *DB) searchForErasure(
 	ctx context.Context, f inbox.ErasureFilter, from inbox.ErasureCursor, top int64,
 ) (*erasurePage, error) {
-	p := &erasurePage{db: db, matcher: db.reader.NewMatcher(f.Text, f.Expression, true)}
+	p := &erasurePage{db: db, matcher: db.reader.NewMatcher(f.Text, f.Expression, true).NotingPartial()}
 	if !from.InMessages {
-		if err := p.searchQuarantine(ctx, f.Filter, from.After, top); err != nil || p.next != nil {
+		if err := p.searchQuarantine(ctx, f, from.After, top); err != nil || p.next != nil {
 			return p, err
 		}
 		from.After = 0
@@ -87,95 +96,15 @@ func (db *DB) searchForErasure(
 	return p, p.searchMessages(ctx, f.Filter, from.After, top)
 }
 
-// readRequestsToSearch limits a page by size too.
-const readRequestsToSearch = `
-SELECT id, source_id, received_at, headers, body, query, coalesce(sealed, '')
-FROM (
-    SELECT *, sum(octet_length(body)) OVER (ORDER BY id) - octet_length(body) AS bytes_before
-    FROM (SELECT id, source_id, received_at, headers, body, query, sealed FROM quarantine
-          WHERE id > @after AND id < @top AND (@source::bigint = 0 OR source_id = @source)
-            AND received_at >= @from AND received_at < @to
-          ORDER BY id LIMIT @page) AS page
-) AS q
-WHERE bytes_before < @bytes ORDER BY id`
-
-// searchQuarantine searches the next requests, and sets p.next unless none are left. A request has no type, keys or
-// deliveries, so a filter with such conditions matches none.
-func (p *erasurePage) searchQuarantine(ctx context.Context, f inbox.Filter, after, top int64) error {
-	if !reflect.DeepEqual(f, inbox.Filter{SourceID: f.SourceID, From: f.From, To: f.To, NoNotices: f.NoNotices}) {
-		return nil
-	}
-	rows, _ := p.db.pool.Query(ctx, readRequestsToSearch, pg.Planned, pgx.StrictNamedArgs{
-		"after": after, "top": top, "source": f.SourceID, "page": erasurePageSize, "bytes": browse.SearchPiece,
-		"from": pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
-	})
-	requests, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r searchedRequest, err error) {
-		err = row.Scan(&r.ID, &r.SourceID, &r.ReceivedAt, (*[]byte)(&r.Headers), &r.Body, &r.query, &r.sealed)
-		return r, err
-	})
-	if err != nil {
-		return err
-	}
-	started := time.Now()
-	for i := 0; i < len(requests) && (i == 0 || time.Since(started) < browse.SearchTime); i++ {
-		if err := p.addQuery(ctx, &requests[i]); err != nil {
-			return err
-		}
-		found, err := p.matcher.Matches(ctx, &requests[i].Message, "quarantined request")
-		if err != nil {
-			return err
-		}
-		if found {
-			p.requests = append(p.requests, requests[i].ID)
-		}
-		p.searched++
-		p.next = &inbox.ErasureCursor{After: requests[i].ID}
-	}
-	return nil
-}
-
-// searchedRequest is a row of readRequestsToSearch.
-type searchedRequest struct {
-	inbox.Message
-	query  string // masked
-	sealed string // the encrypted head; "" if there was no key
-}
-
-// addQuery adds a request's query to its headers, where a message has it. It omits the credentials, which a series of
-// searches would reveal one character at a time.
-func (p *erasurePage) addQuery(ctx context.Context, r *searchedRequest) error {
-	if r.query == "" {
-		return nil
-	}
-	source, err := p.matcher.Source(ctx, r.SourceID)
-	if source == nil {
-		return err
-	}
-	source = p.db.reader.Resolve(source)
-	head, err := p.db.openHead(r.SourceID, r.sealed)
-	if err == nil && source.SecretFault == "" {
-		line, _, _ := strings.Cut(head, "\r\n")
-		_, r.query, _ = strings.Cut(line, "?")
-	}
-	secrets := slices.Clone(source.Secrets)
-	for _, key := range source.AccessKeys {
-		secrets = append(secrets, key.Secret)
-	}
-	var kept []string
-	for _, parameter := range inbox.ParseQuery(r.query) {
-		if !parameter.IsCredential() && !parameter.MayBeCredential() && !parameter.HasSecret(secrets) {
-			kept = append(kept, parameter.Raw)
-		}
-	}
-	r.Headers = append(inbox.NewHeaders(inbox.Notes{Query: strings.Join(kept, "&")}, nil, nil), r.Headers...)
-	return nil
-}
-
 func (p *erasurePage) searchMessages(ctx context.Context, f inbox.Filter, after, top int64) error {
 	taken := 0
 	take := func(m *inbox.MessageState) bool {
 		taken++
-		if f.Wants(m) && !m.Erased() {
+		switch {
+		case !f.Wants(m) || m.Erased():
+		case p.matcher.IsPartial(m.ID):
+			p.spared.PartialMessages = append(p.spared.PartialMessages, m.ID)
+		default:
 			p.messages = append(p.messages, m.ID)
 		}
 		return len(p.messages) == erasurePageSize

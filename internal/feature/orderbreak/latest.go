@@ -146,6 +146,6 @@ func (r *replay) maySelect(a acceptance) bool {
 	isBefore := func(t, end time.Time) bool { return end.IsZero() || t.Before(end) }
 	repeats := !f.Missed && f.HasStatus(inbox.Done) && !a.At.After(r.CreatedAt)
 	return repeats && isBefore(a.ReceivedAt, f.To) && isBefore(a.At, f.DeliveredTo) &&
-		(f.Messages == nil || slices.Contains(f.Messages, a.Message)) &&
+		(f.Messages == nil || slices.Contains(f.Messages, a.Message)) && !slices.Contains(f.Except, a.Message) &&
 		(f.MessageType == "" || inbox.Match(f.MessageType, a.Type))
 }
