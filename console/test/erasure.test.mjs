@@ -1,6 +1,6 @@
 // Erasing one message, and all messages that a search finds.
 import assert from 'node:assert/strict'
-import { look, open, searchUntil, start } from './inboxd.mjs'
+import { look, open, searchUntil, start, until } from './inboxd.mjs'
 import { post, shop } from './shop.mjs'
 import { test } from './suite.mjs'
 
@@ -51,4 +51,56 @@ test('an admin erases a message, and then a customer', async t => {
   const operator = await open(t, inboxd, { token: await inboxd.token('operate'), at: '/messages/4' })
   await operator.getByRole('button', { name: 'Replay…' }).waitFor()
   assert.equal(await operator.getByRole('button', { name: 'Erase…' }).count(), 0)
+})
+
+test('an erasure takes all matches but an unticked one, and reports what it leaves', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  await inboxd.call('POST', '/handlers', { name: 'books', pull: true, sources: ['shop'], message_types: ['none'] })
+  const send = (id, email) => post(inboxd, { id, type: 'paid', body: { id, email } })
+  const lookAlike = await send('evt_joann', 'joann@example.org')
+  await Promise.all(Array.from({ length: 69 }, (_, n) => send(`evt_${n}`, 'ann@example.org')))
+  const unticked = await send('evt_unticked', 'ann@example.org')
+
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/messages?text=ann@example.org' })
+  const dialog = page.getByRole('dialog')
+  await page.getByLabel('Select all matches').check()
+  await page.getByLabel(`Select message ${unticked}`, { exact: true }).uncheck()
+  await page.getByText('70 selected').waitFor()
+  const link = await page.locator('.selection a[download]').first().getAttribute('href')
+  const exported = await (await page.request.get(String(link))).text()
+  assert.equal(new Set(exported.match(/evt_\w+/g)).size, 70)
+  assert.doesNotMatch(exported, /unticked/)
+
+  await inboxd.call('PATCH', '/handlers/books', { message_types: ['paid'] })
+  await page.getByRole('button', { name: 'Replay…' }).click()
+  await dialog.getByLabel('Deliveries').selectOption('Finished')
+  await dialog.getByRole('button', { name: 'Replay 70 to books' }).waitFor()
+  await dialog.getByText(`--except ${unticked}`).waitFor()
+  await page.keyboard.press('Escape')
+
+  await inboxd.call('PATCH', '/sources/shop', { secrets: ['another secret than the sender has'] })
+  await assert.rejects(send('evt_refused', 'ann@example.org.uk'))
+  await until(async () => (await inboxd.call('GET', '/quarantine')).items.length === 1)
+  await page.getByRole('button', { name: 'Erase…' }).click()
+  await dialog.getByText('69 messages will be erased').waitFor()
+  await dialog.getByText('2 matches in which the text is only a part').waitFor()
+  await dialog.getByLabel('Reason').fill('ticket 4711')
+  await look(page, 'erase-partial')
+  await dialog.getByRole('button', { name: 'Erase' }).click()
+  const row = page.getByRole('row', { name: /^Erased 69 messages.*Done.*2 matches in which/ })
+  await row.waitFor()
+  await look(page, 'erasures-partial')
+  const { items } = await inboxd.call('GET', '/messages?limit=100')
+  assert.deepEqual(
+    items.filter(m => m.erased_at === undefined).map(m => m.id),
+    [unticked, lookAlike].map(String)
+  )
+
+  await row.getByRole('button', { name: 'Show request' }).click()
+  await page.waitForURL(/quarantine\?source=shop/)
+  await page.locator('tbody tr').first().waitFor()
+  await page.goBack()
+  await row.getByRole('link', { name: 'Show 1 message' }).click()
+  await page.getByText('evt_joann', { exact: true }).waitFor()
 })

@@ -245,6 +245,7 @@ test('a live list keeps to its filters, and keeps its rows when it is stopped', 
   await page.getByRole('button', { name: 'Live', exact: true }).click()
   await page.locator('.live .on').waitFor({ state: 'detached' })
   assert.deepEqual((await page.locator('td.main a').allTextContents()).sort(), ['of.this', 'the.last'])
+  await page.locator('.selection').getByText('All 2 matches').waitFor()
 })
 
 test('untrusted text is never rendered as markup', async t => {

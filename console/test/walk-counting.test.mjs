@@ -168,7 +168,6 @@ test('all matches of a timeline are exported and erased, and a later one is repo
   const dialog = page.getByRole('dialog')
   await page.getByRole('button', { name: 'Erase…' }).click()
   await dialog.getByText('70 messages will be erased').waitFor()
-  await dialog.getByText('A refused request in the quarantine has no key').waitFor()
   await post(inboxd, { id: 'later', type: 'paid', key: 'ada' })
   await dialog.getByLabel('Reason').fill('ticket 4711')
   await dialog.getByRole('button', { name: 'Erase' }).click()

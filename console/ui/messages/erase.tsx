@@ -7,6 +7,7 @@ import { recount, useCount } from '../lib/load'
 import { ErrorBox } from '../lib/page'
 import { link, navigate } from '../lib/router'
 import { bodyFilter, type Matches } from './filters'
+import { Spared, type SparedNumbers } from './spared'
 
 type Item = Schemas['ErasureItem']
 
@@ -19,6 +20,7 @@ interface Plan {
   quarantined: number
   failed: number
   unsearched: number
+  spared: SparedNumbers
   more: boolean // counting stopped before the end
   selection: string | undefined // binds the erasure to this plan
 }
@@ -31,7 +33,7 @@ export const counted = (n: number, one: string, many = one + 's'): string => `${
 async function dryRun(target: Target, discard: boolean, signal: AbortSignal): Promise<Plan> {
   const messages = new Map<string, Item>()
   const quarantined = new Set<string>()
-  const selections: string[] = []
+  const pages: Array<Schemas['ErasureReport']> = []
   let failed = 0
   let unsearched = 0
   let cursor: string | undefined
@@ -47,21 +49,36 @@ async function dryRun(target: Target, discard: boolean, signal: AbortSignal): Pr
     for (const id of page.quarantined) quarantined.add(id)
     failed += page.searched?.failed ?? 0
     unsearched += page.searched?.unsearched ?? 0
-    if (page.selection !== undefined) selections.push(page.selection)
+    pages.push(page)
     cursor = page.next
   } while (cursor !== undefined && messages.size < maxPlanned)
   const more = cursor !== undefined
-  const selection = selections.join() || undefined
+  const selection = pages.flatMap(page => page.selection ?? []).join() || undefined
+
+  // One page can spare what another erases, as the copy of a match or because it has a match's id.
+  const spared = (list: 'partial_messages' | 'partial_requests' | 'left_requests'): string[] =>
+    pages.flatMap(page => page[list] ?? []).filter(id => !messages.has(id) && !quarantined.has(id))
+  const partialMessages = spared('partial_messages')
+  const partialRequests = spared('partial_requests')
   return {
     of: discard,
     messages: [...messages.values()],
     quarantined: quarantined.size,
     failed,
     unsearched,
+    spared: {
+      partial_matches: partialMessages.length + partialRequests.length,
+      partial_messages: partialMessages,
+      partial_requests: partialRequests,
+      left_requests: spared('left_requests')
+    },
     more,
     selection
   }
 }
+
+// With one of these filters, an erasure deletes or reports the customer's quarantined requests.
+const contentFilters = ['text', 'expression', 'key', 'message_id', 'biz_key', 'ordering_key', 'tenant']
 
 // EraseDialog shows a dry run first. It calls done after it has erased one message; a job opens the list of erasures.
 export function EraseDialog(p: { target: Target; close: () => void; done?: () => void }): JSX.Element {
@@ -85,7 +102,7 @@ export function EraseDialog(p: { target: Target; close: () => void; done?: () =>
       title={
         one
           ? `Erase message ${target}?`
-          : `Erase the ${target['messages'] === undefined ? 'matching' : 'selected'} messages?`
+          : `Erase the ${(target.messages ?? target.except) === undefined ? 'matching' : 'selected'} messages?`
       }
       act="Erase"
       danger
@@ -124,11 +141,9 @@ export function EraseDialog(p: { target: Target; close: () => void; done?: () =>
               ? null
               : ` ${count(plan.unsearched)} more couldn’t be searched completely, and stay.`}
           </p>
-          {plan.quarantined > 0 || (!one && target['text'] !== undefined) ? null : (
-            <p>
-              A refused request in the quarantine has no key, type or status. To erase those too, search for a text that
-              they contain, such as the address.
-            </p>
+          <Spared of={plan.spared} />
+          {!one && contentFilters.some(name => target[name] !== undefined) ? null : (
+            <p>The quarantine may have other requests of the customer. To erase those too, search for a text or key.</p>
           )}
           <table class="plan">
             <tbody>

@@ -13,6 +13,7 @@ import { Time } from '../lib/time'
 import type { Me } from '../signin'
 import { counted } from './erase'
 import { maxSelected } from './list'
+import { Spared } from './spared'
 
 type Erasure = Schemas['Erasure']
 
@@ -92,7 +93,7 @@ export const erasedText = (e: Erasure): string => `Erased ${plural(e.erased, 'me
 function Result({ of: e }: { of: Erasure }): JSX.Element {
   if (e.status === 'failed') return <Mark tone="bad" word="Failed" />
   if (e.status === 'cancelled') return <Mark tone="note" word="Cancelled" />
-  const isIncomplete = e.left > 0 || e.new_matches !== undefined || e.skipped !== undefined
+  const isIncomplete = e.left > 0 || (e.left_requests ?? e.unsearched ?? e.new_matches ?? e.skipped) !== undefined
   if (e.status === 'done')
     return isIncomplete ? <Mark tone="bad" word="Incomplete" /> : <Mark tone="good" word="Done" />
   return <Mark tone="wait" word={e.searched === 0 ? 'Waiting for the leader' : 'Running'} />
@@ -125,6 +126,7 @@ function Counts({ of: e }: { of: Erasure }): JSX.Element {
           {e.left > shownLeft ? ' …' : null}
         </div>
       )}
+      <Spared of={e} />
       <NewMatches of={e} />
       {e.error === undefined ? null : <div class="bad">{e.error}</div>}
     </>

@@ -11,14 +11,16 @@ export interface Matches {
   [name: string]: string | string[] | undefined
   status?: string | undefined
   messages?: string | undefined
+  except?: string | undefined
 }
 
 // bodyFilter converts the parameters of a list to the filter of an erasure, which a job extends.
-export function bodyFilter({ status, messages, notices, ...rest }: Matches): Schemas['ErasureFilter'] {
+export function bodyFilter({ status, messages, except, notices, ...rest }: Matches): Schemas['ErasureFilter'] {
   return {
     ...rest,
     status: status?.split(',') as Schemas['ErasureFilter']['status'],
     messages: messages?.split(','),
+    except: except?.split(','),
     notices: notices === undefined ? undefined : notices === 'true'
   }
 }

@@ -11,7 +11,7 @@ import { justAfter, Time } from '../lib/time'
 import type { Me } from '../signin'
 import { HandlersLine } from './deliveries-line'
 import { keys, listFilters } from './filter-table'
-import { type By, Chip, Choice, type Filter, Search, searches, TimeRange } from './filters'
+import { type By, Chip, Choice, type Filter, type Matches, Search, searches, TimeRange } from './filters'
 import { maxSelected, useMessageList } from './list'
 import { LookupNotes, Matched } from './lookup'
 import { EmptyList, More, SearchProgress } from './search'
@@ -19,6 +19,13 @@ import { Selection } from './selection'
 import { maxLiveRows, useTail, withUpdates } from './stream'
 
 type Message = Schemas['Message']
+
+// Picked is the selection: the toggled rows, or all matches except those.
+interface Picked {
+  all: boolean
+  toggled: ReadonlySet<string>
+}
+const nothing: Picked = { all: false, toggled: new Set() }
 
 export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
   const q = (name: string) => query.get(name) || undefined // the API refuses an empty filter
@@ -52,12 +59,12 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
   if (by === 'key') items.reverse() // a timeline
 
   const [at, setAt] = useState(-1)
-  const [picked, setPicked] = useState<ReadonlySet<string> | 'all'>(new Set())
-  const isPicked = (id: string) => picked === 'all' || picked.has(id)
-  const listed = items.slice(0, maxSelected).map(m => m.id)
+  const [picked, setPicked] = useState(nothing)
+  const isPicked = (id: string) => picked.all !== picked.toggled.has(id)
+  const hasPicked = picked.all || picked.toggled.size > 0
   useEffect(() => {
     setAt(-1)
-    setPicked(new Set())
+    setPicked(nothing)
   }, [list.key])
   const search = useRef<HTMLInputElement>(null)
   const move = (by: number) =>
@@ -67,9 +74,9 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
       return to
     })
   const toggle = (id: string) => {
-    const next = new Set(picked === 'all' ? listed : picked)
+    const next = new Set(picked.toggled)
     if (!next.delete(id) && next.size < maxSelected) next.add(id)
-    setPicked(next)
+    setPicked({ all: picked.all, toggled: next })
   }
   useKeys({
     j: () => move(1),
@@ -91,8 +98,8 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
 
   const any = by !== undefined || listFilters.some(k => q(k) !== undefined)
   const timelineKeys = by === 'key' ? [...new Set([q(by)!, ...otherKeys])] : []
-  const numbers = picked !== 'all' && picked.size > 0 ? [...picked] : undefined
-  const matches = by === 'key' ? (numbers ? {} : { key: timelineKeys }) : { ...filter, ...(by && { [by]: q(by) }) }
+  const matches: Matches = by === 'key' ? { key: timelineKeys } : { ...filter, ...(by && { [by]: q(by) }) }
+  if (picked.toggled.size > 0) matches[picked.all ? 'except' : 'messages'] = [...picked.toggled].join()
   return (
     <>
       <header class="top">
@@ -181,12 +188,13 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
       )}
       <ErrorBox error={list.error} retry={list.more} />
       <SearchProgress list={list} by={by} />
-      {items.length === 0 || (!any && picked !== 'all' && picked.size === 0) ? null : (
+      {items.length === 0 || (!any && !hasPicked) ? null : (
         <Selection
           key={list.key}
-          filter={{ ...matches, messages: numbers?.join() ?? (by === 'key' ? undefined : q('messages')) }}
-          clear={picked === 'all' || picked.size > 0 ? () => setPicked(new Set()) : undefined}
+          filter={matches}
+          clear={hasPicked ? () => setPicked(nothing) : undefined}
           list={list}
+          shown={{ count: items.length, at_least: full || list.found?.next !== undefined }}
           live={live}
           me={me}
         />
@@ -213,8 +221,8 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
                     <input
                       type="checkbox"
                       aria-label="Select all matches"
-                      checked={picked === 'all'}
-                      onChange={e => setPicked(e.currentTarget.checked ? 'all' : new Set())}
+                      checked={picked.all && picked.toggled.size === 0}
+                      onChange={e => setPicked({ ...nothing, all: e.currentTarget.checked })}
                     />
                   </th>
                 ) : null}

@@ -89,6 +89,7 @@ const exportLink = (filter: Matches, format: 'csv' | 'jsonl'): string =>
 interface Props {
   filter: Matches
   list: List
+  shown: Schemas['Count'] // the rows, with those that Live has added
   live: boolean
   clear?: () => void
   me: Me
@@ -104,26 +105,36 @@ const matchesText = (n: Schemas['Count'] | undefined): string =>
         ? ['No matches any more', '1 match'][n.count]!
         : `All ${count(n)} matches`
 
+// exceptText names the matches that stay selected after some rows were unticked.
+const exceptText = (n: Schemas['Count'] | undefined, unticked: number): string =>
+  n === undefined || n.at_least
+    ? `All matches except ${count(unticked)}`
+    : `${count(Math.max(0, n.count - unticked))} selected`
+
 // Selection offers the actions on what the list shows with this filter. It follows the job in place.
 export function Selection(p: Props): JSX.Element {
   const { filter, me } = p
   const [ask, setAsk] = useState<Action | 'erase'>()
   const [job, setJob] = useState<string>()
   const close = () => setAsk(undefined)
+  const { except, ...listed } = filter
+  const unticked = except?.split(',').length ?? 0
   const rows = filter['messages']?.split(',').length
   const [changes, setChanges] = useState(0) // a job changes what a filter by status matches
   const found = p.list.found?.key === p.list.key ? p.list.found : undefined
   // The list has the number if it is complete. A search that couldn't fill a page is too slow to repeat.
-  const asks = found && rows === undefined && (p.live || changes > 0 || (found.next && found.items.length >= pageSize))
+  const hasMore = p.shown.at_least && (p.live || p.shown.count >= pageSize)
+  const mayBeOutdated = changes > 0 || (p.live && filter.status !== undefined)
+  const asks = found && rows === undefined && (hasMore || mayBeOutdated)
   const matches = useLoad(
     async signal =>
       asks
-        ? await countPages(page => call('get', '/messages', { query: { ...filter, ...page } as never, signal }))
+        ? await countPages(page => call('get', '/messages', { query: { ...listed, ...page } as never, signal }))
         : undefined,
     `${Boolean(asks)} ${changes}`,
     p.live ? 10000 : 0
   )
-  const total = asks ? matches.data : found && { count: found.items.length, at_least: found.next !== undefined }
+  const total = asks ? matches.data : found && p.shown
   const changed = () => {
     setChanges(n => n + 1)
     p.list.refresh()
@@ -132,11 +143,13 @@ export function Selection(p: Props): JSX.Element {
     <>
       <div class={p.clear ? 'selection picked' : 'selection'} role="group" aria-label="Actions on messages">
         <b>
-          {rows !== undefined
-            ? `${count(rows)} ${p.clear ? 'selected' : 'shown'}`
-            : matches.error
-              ? 'All matches'
-              : matchesText(total)}
+          {unticked > 0
+            ? exceptText(rows === undefined ? total : p.shown, unticked)
+            : rows !== undefined
+              ? `${count(rows)} ${p.clear ? 'selected' : 'shown'}`
+              : matches.error
+                ? 'All matches'
+                : matchesText(total)}
         </b>
         {me.may('operate')
           ? actionsOn(filter).map(action => (
@@ -156,7 +169,7 @@ export function Selection(p: Props): JSX.Element {
             Clear selection
           </button>
         ) : null}
-        {me.may('admin') && me.everything && hasCondition(filter, 'notices') ? (
+        {me.may('admin') && me.everything && hasCondition(listed, 'notices') ? (
           <button type="button" class="plain erase" onClick={() => setAsk('erase')}>
             Erase…
           </button>
@@ -198,7 +211,7 @@ function SelectionDialog(p: {
   const filter: Schemas['JobFilter'] = {
     ...conditions,
     message_status: kind === 'discarded' ? ['DISCARDED'] : status,
-    all: !hasCondition(listed, 'status', 'notices') || undefined
+    all: !hasCondition(listed, 'status', 'notices', 'except') || undefined
   }
   const counted = useCount(signal => dryRun(kind, filter, signal), kind)
   const { plan, names = [] } = (counted.data?.kind === kind ? counted.data : undefined) ?? {}
@@ -228,7 +241,7 @@ function SelectionDialog(p: {
 
   return (
     <ActionDialog
-      title={`${verbs[p.action]} ${filter.messages === undefined ? 'all matches' : 'the selected messages'}?`}
+      title={`${verbs[p.action]} ${(filter.messages ?? filter.except) === undefined ? 'all matches' : 'the selected messages'}?`}
       act={
         ready
           ? `${verbs[p.action]} ${amount(n)} ${handlersText(p.action, handlers.length === 1 ? handlers.map(withHost) : handlers)}`
