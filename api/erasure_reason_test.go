@@ -45,7 +45,9 @@ func TestErasureReasonNamesNobody(t *testing.T) {
 				body, _ := json.Marshal(request)
 				if !c.refused {
 					g.must(t, 201, "POST", "/api/v1/erasures", string(body))
-				} else if got := fields(g.refused(t, api.ProblemInvalid, "POST", "/api/v1/erasures", string(body))); got != field {
+					continue
+				}
+				if got := fields(g.refused(t, api.ProblemInvalid, "POST", "/api/v1/erasures", string(body))); got != field {
 					t.Errorf("%s is refused for %q, want %s", body, got, field)
 				}
 			}

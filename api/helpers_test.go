@@ -33,6 +33,7 @@ import (
 	"github.com/inboxd/inboxd/internal/lib/egress"
 	"github.com/inboxd/inboxd/internal/lib/seal"
 	"github.com/inboxd/inboxd/internal/part/doctor"
+	"github.com/inboxd/inboxd/internal/part/expression"
 	"github.com/inboxd/inboxd/internal/part/postgres"
 	"github.com/inboxd/inboxd/internal/testing/contract"
 	"github.com/inboxd/inboxd/internal/testing/pgtest"
@@ -119,6 +120,10 @@ func newGatewayWithSheets(t *testing.T, folder string) *gateway {
 	if err != nil {
 		t.Fatal(err)
 	}
+	expressions, err := expression.New(catalog.SignatureHeader)
+	if err != nil {
+		t.Fatal(err)
+	}
 	g := &gateway{DB: db, pool: pool}
 	admin := &inbox.OperatorToken{Name: "test", Role: inbox.RoleAdmin, Scope: inbox.Everything()}
 	if g.token, err = db.CreateToken(t.Context(), operator, admin); err != nil {
@@ -132,6 +137,7 @@ func newGatewayWithSheets(t *testing.T, folder string) *gateway {
 		Transforms: &api.TransformConfig{
 			SentBody: db.SentBody, InForm: func(_ *inbox.Handler, m *inbox.Message) *inbox.Message { return m },
 		},
+		Expressions:  expressions,
 		Tenants:      tenants.NewDB(db.Pool()),
 		Effective:    func(*inbox.Source) *api.EffectiveSourceSettings { return nil },
 		CanTest:      func(string) bool { return false },

@@ -195,7 +195,7 @@ func TestErasureIsExact(t *testing.T) {
 		}
 	}
 	post(http.StatusUnauthorized, "cc", "ada@example.org")
-	w.Quarantined(t, 7)
+	i.Quarantined(t, 7)
 	number := func(query string) string { return fmt.Sprint(w.Count(t, query)) }
 	joann := number(`SELECT id FROM inbox_message WHERE message_id = 'evt_2'`)
 	copied := number(`SELECT id FROM quarantine WHERE position('"cc"' IN body) > 0`)

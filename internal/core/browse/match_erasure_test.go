@@ -53,7 +53,8 @@ func TestWholeInEveryEncoding(t *testing.T) {
 				ann, "Hello\n" + ann + "\n", "a\t" + ann + "\tb", "write to " + ann + " now", "Ann <ANN@example.org>",
 				"It is " + ann + ".", ann + ". Then", "wait..." + ann, "bob@example.org," + ann + ";x", "'" + ann + "'",
 				"mailto:" + ann + "?subject=x", "/users/" + ann + "/orders", "_" + ann + "_", "a\u00a0" + ann, "to=" + ann,
-				"请联系" + ann + "谢谢", ann + "입니다", "✉\ufe0f" + ann, ann + "-welcome", ann + "_17", "jo" + ann + " " + ann,
+				"请联系" + ann + "谢谢", ann + "입니다", "✉\ufe0f" + ann, ann + "-welcome", ann + "_17",
+				"jo" + ann + " " + ann,
 			},
 			[]string{
 				"jo" + ann, "jo." + ann, "jo+" + ann, "jo_" + ann, "jo-" + ann, "o'" + ann, "1" + ann, "jö" + ann,
@@ -102,6 +103,7 @@ func TestWholeBesideEscapes(t *testing.T) {
 		window = 4 << 20 // of a search
 		later  = window - 64<<10
 	)
+	spaces := func(n int) string { return strings.Repeat(" ", n) }
 	for name, test := range map[string]struct {
 		text, body string
 		want       bool
@@ -128,9 +130,9 @@ func TestWholeBesideEscapes(t *testing.T) {
 		"Chinese in GBK":                      {ann, "text=%C1%AA%CF%B5ann%40example.org%D0%BB", true},
 		"Shift JIS, which ends like ASCII":    {ann, "charset=Shift_JIS&text=\x97\x6cann@example.org", true},
 		"the fields of Protobuf":              {ann, "\x0a\x0fann@example.org\x12\x01", true},
-		"the end of a window":                 {ann, strings.Repeat(" ", window-len(ann)) + ann + ".uk", false},
-		"whole at the end of a window":        {ann, strings.Repeat(" ", window-len(ann)) + ann + " uk", true},
-		"the start of a window":               {ann, strings.Repeat(" ", later-2) + "jo" + ann + strings.Repeat(" ", 1<<17), false},
+		"the end of a window":                 {ann, spaces(window-len(ann)) + ann + ".uk", false},
+		"whole at the end of a window":        {ann, spaces(window-len(ann)) + ann + " uk", true},
+		"the start of a window":               {ann, spaces(later-2) + "jo" + ann + spaces(1<<17), false},
 	} {
 		if found, isWhole := browse.FindIn(test.body, test.text); !found || isWhole != test.want {
 			t.Errorf("%s: found %t, whole %t; want whole %t", name, found, isWhole, test.want)

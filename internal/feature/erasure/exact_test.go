@@ -63,6 +63,7 @@ func TestErasureReadsTheKeysOfRequests(t *testing.T) {
 		"message_id": "{json:id}", "message_type": "{json:type}", "ordering_key": "{json:order}",
 		"biz_key": {"types": ["*"], "from": "{json:payment}"}}`
 	key := inbox.JoinKeys([]string{"nobody", customer})
+	idAsKey := inbox.JoinKeys([]string{"#evt_1"})
 	bodies := map[string]string{
 		"keyed": `{"events": [{"id": "other"}, {"id": "evt_1", "type": "paid", "email": "Ada@Example.com",
 			"order": "o_1", "payment": "p_1", "shop": "s_1"}]}`,
@@ -77,7 +78,7 @@ func TestErasureReadsTheKeysOfRequests(t *testing.T) {
 		deleted, left string
 	}{
 		"a lookup key":        {inbox.Filter{Key: key}, "", "[keyed]", "[malformed mentioned]"},
-		"a lookup of an id":   {inbox.Filter{Key: inbox.JoinKeys([]string{"#evt_1"})}, "", "[keyed]", "[malformed mentioned]"},
+		"a lookup of an id":   {inbox.Filter{Key: idAsKey}, "", "[keyed]", "[malformed mentioned]"},
 		"an id":               {inbox.Filter{MessageID: "evt_1"}, "", "[keyed]", "[malformed mentioned]"},
 		"an ordering key":     {inbox.Filter{OrderingKey: "o_1"}, "", "[keyed]", "[malformed mentioned]"},
 		"a business key":      {inbox.Filter{BizKey: "p_1"}, "", "[keyed]", "[malformed mentioned]"},
