@@ -58,9 +58,10 @@ test('an erasure takes all matches but an unticked one, and reports what it leav
   await shop(inboxd)
   await inboxd.call('POST', '/handlers', { name: 'books', pull: true, sources: ['shop'], message_types: ['none'] })
   const send = (id, email) => post(inboxd, { id, type: 'paid', body: { id, email } })
-  const lookAlike = await send('evt_joann', 'joann@example.org')
+  await send('evt_joann', 'joann@example.org')
   await Promise.all(Array.from({ length: 69 }, (_, n) => send(`evt_${n}`, 'ann@example.org')))
-  const unticked = await send('evt_unticked', 'ann@example.org')
+  await send('evt_unticked', 'ann@example.org')
+  const unticked = (await inboxd.call('GET', '/messages?message_id=evt_unticked')).items[0].id
 
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/messages?text=ann@example.org' })
   const dialog = page.getByRole('dialog')
@@ -93,8 +94,8 @@ test('an erasure takes all matches but an unticked one, and reports what it leav
   await look(page, 'erasures-partial')
   const { items } = await inboxd.call('GET', '/messages?limit=100')
   assert.deepEqual(
-    items.filter(m => m.erased_at === undefined).map(m => m.id),
-    [unticked, lookAlike].map(String)
+    items.filter(m => m.erased_at === undefined).map(m => m.message_id),
+    ['evt_unticked', 'evt_joann']
   )
 
   await row.getByRole('button', { name: 'Show request' }).click()
