@@ -26,6 +26,7 @@ func TestEveryFilterReachesEveryRequest(t *testing.T) {
 		}
 	}
 	flags.Messages = []string{"1", "2"}
+	flags.Except = []string{"3"}
 	flags.Key = []string{"k"}
 	filters.To[client.ExportMessagesParams](flags.Common)
 	filters.To[client.ErasureFilter](flags.Common)
