@@ -127,7 +127,7 @@ func TestErasureByKeyWaitsForIndexing(t *testing.T) {
 	f := newFixture(t)
 	m := f.MustInsert(t, f.personal("a"))[0].ID
 	f.Exec(t, `UPDATE source SET lookup_keys = '{"{json:email}"}' WHERE id = $1`, f.SourceID)
-	id := f.createErasure(t, inbox.ErasureFilter{Filter: inbox.Filter{Key: inbox.JoinKeys([]string{customer})}}, true)
+	id := f.createErasure(t, inbox.ErasureFilter{Key: inbox.JoinKeys([]string{customer})}, true)
 	for range 5 { // more steps than this database needs
 		if e, err := f.AdvanceErasure(t.Context(), id); err != nil || e.Status != inbox.JobRunning {
 			t.Fatalf("AdvanceErasure = %+v, %v, want it to wait", e, err)
@@ -150,7 +150,7 @@ func TestDeletedCopyIsNotLeft(t *testing.T) {
 	f.MustInsert(t, m)
 	f.refuse(t, string(m.Body))
 
-	e := f.runErasure(t, f.createErasure(t, inbox.ErasureFilter{Filter: inbox.Filter{OrderingKey: customer}}, true))
+	e := f.runErasure(t, f.createErasure(t, inbox.ErasureFilter{OrderingKey: customer}, true))
 	if e.Quarantined != 1 || len(e.LeftRequests) != 0 {
 		t.Errorf("the erasure is %+v, want 1 request deleted and none left", e)
 	}
@@ -164,7 +164,7 @@ func TestExceptedMessageStays(t *testing.T) {
 	relative := f.MustInsert(t, changed.Apart(first))[0].ID
 	f.refuse(t, "{"+customer)
 
-	filter := inbox.ErasureFilter{Filter: inbox.Filter{Except: []int64{relative}}, Text: customer}
+	filter := inbox.ErasureFilter{Except: []int64{relative}, Text: customer}
 	e := f.runErasure(t, f.createErasure(t, filter, true))
 	if got := f.erasedIDs(t); got != "a b" || e.Quarantined != 1 {
 		t.Errorf("erased %q and %d requests, want a, b and 1", got, e.Quarantined)
@@ -184,10 +184,10 @@ func TestEarlierLeaderFailsAnExactErasure(t *testing.T) {
 	for name, filter := range map[string]inbox.ErasureFilter{
 		"text":         {Text: customer},
 		"expression":   {Expression: "true"},
-		"key":          {Filter: inbox.Filter{Key: inbox.JoinKeys([]string{customer})}},
-		"ordering key": {Filter: inbox.Filter{OrderingKey: customer}},
-		"except":       {Filter: inbox.Filter{SourceID: f.SourceID, Except: []int64{1}}},
-		"source":       {Filter: inbox.Filter{SourceID: f.SourceID}},
+		"key":          {Key: inbox.JoinKeys([]string{customer})},
+		"ordering key": {OrderingKey: customer},
+		"except":       {SourceID: f.SourceID, Except: []int64{1}},
+		"source":       {SourceID: f.SourceID},
 	} {
 		keys := f.Value(t, unknown, f.createErasure(t, filter, false), known)
 		if (keys == 0) != (name == "source") {
