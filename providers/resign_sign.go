@@ -232,8 +232,8 @@ func (s *resigner) signedTime(r *ResignRequest) (text string) {
 
 // formatTimeLike is like formatTime, but keeps the notation of the time that it replaces.
 func formatTimeLike(old string, t time.Time, unit string) string {
-	if unit == "s-or-ms" && len(old) >= 13 {
-		unit = "ms"
+	if unit == "s-or-ms" && old != "" && len(old) < 13 {
+		unit = "s"
 	}
 	if unit == "date" {
 		for _, layout := range []string{

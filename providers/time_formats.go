@@ -193,9 +193,9 @@ func formatTime(t time.Time, unit string) string {
 		return t.In(zone).Format(time.DateTime)
 	}
 	switch unit {
-	case "s", "s-or-ms":
+	case "s":
 		return strconv.FormatInt(t.Unix(), 10)
-	case "ms":
+	case "ms", "s-or-ms":
 		return strconv.FormatInt(t.UnixMilli(), 10)
 	}
 	return t.UTC().Format(time.RFC3339)

@@ -15,14 +15,18 @@ facts:
     - Requests of any age are accepted unless you set timestamp.tolerance, because retries may keep their timestamp.
     - Each attempt to pay has its own cf_payment_id, with the same order_id.
     - Webhooks of Cashgram and of Payouts version 1 have another signature, and are refused.
-    - Legacy partner webhooks (x-cashfree-signature) are refused. Choose version 2025-01-01.
+    - >-
+      Payment links may be signed in x-cashfree-signature and x-cashfree-timestamp (reported), although the test button
+      uses x-webhook-signature. inboxd accepts either pair, and your app gets the one that came.
+    - Legacy partner webhooks have another signature, and are refused. Choose version 2025-01-01.
     - >-
       Two merchants may use the same order references. If several send to one source, add ?merchant=NAME to the URL of
       each.
+    - A payment link's events are ordered with each other, but not with the events of its orders.
     - A subscription's refund doesn't name the subscription, so it isn't ordered with the subscription or its payments.
   details:
     - Cashfree accepts only the status 200.
-  sources: [cashfree-pg-sdk-nodejs, cashfree.com/docs/api-reference/webhooks]
+  sources: [cashfree-pg-sdk-nodejs, cashfree.com/docs/api-reference/webhooks, getlago/lago-api issue 3105]
 
 variants:
   original:
@@ -39,7 +43,21 @@ variants:
       - "{json:data.subscription_status_webhook.subscription_details.subscription_id}"
       - "{json:data.settlement.settlement_id}"
       - "{json:data.transfer_id}"
-default: by-resource
+  by-link:
+    replaces: by-resource
+    # The order matters, because a link's event also contains the order of its latest payment.
+    ordering_key:
+      - "{json:data.link_id}"
+      - "{json:data.order.order_id}"
+      - "{json:data.refund.order_id}"
+      - "{json:data.auto_refund.order_id}"
+      - "{json:data.order_details.order_id}"
+      - "{json:data.subscription_id}"
+      - "{json:data.subscription_details.subscription_id}"
+      - "{json:data.subscription_status_webhook.subscription_details.subscription_id}"
+      - "{json:data.settlement.settlement_id}"
+      - "{json:data.transfer_id}"
+default: by-link
 unnamed: original
 
 secrets:
@@ -49,13 +67,17 @@ signature:
   scheme: hmac
   algorithm: sha256
   key: utf8
-  in: header:x-webhook-signature
+  in: header:x-webhook-signature|x-cashfree-signature
   encoding: base64
-signed: "{header:x-webhook-timestamp}{body}"
-timestamp: {in: "header:x-webhook-timestamp", unit: ms, tolerance: off}
+signed: "{header:x-webhook-timestamp|x-cashfree-timestamp}{body}"
+timestamp: {in: "header:x-webhook-timestamp|x-cashfree-timestamp", unit: s-or-ms, tolerance: off}
 require:
-  # Time and body have no separator, so only the fixed length prevents moving a digit from one to the other.
-  - {value: "{header:x-webhook-timestamp}", matches: '\d{13}'}
+  # Time and body have no separator, so only the fixed lengths prevent moving a digit from one to the other.
+  - {value: "{header:x-webhook-timestamp|x-cashfree-timestamp}", matches: '\d{10}|\d{13}'}
+  # Moving three digits would turn milliseconds into seconds, but the body would no longer be JSON.
+  - value: ["{json:type}", "{json:event_type}"]
+    present: true
+    when: [{value: "{header:x-webhook-timestamp|x-cashfree-timestamp}", matches: '\d{10}'}]
 
 advice:
   - >-
@@ -70,7 +92,7 @@ object:
   - {types: [REFUND_STATUS_WEBHOOK], from: "{json:data.refund.cf_refund_id}"}
 tenant_key: "{query:merchant}"
 per_tenant: ["json:data.order.order_id", "json:data.refund.order_id", "json:data.subscription_id",
-  "json:data.transfer_id"]
+  "json:data.transfer_id", "json:data.link_id"]
 # The order matters, because a refund also contains its payment.
 biz_key:
   types: [PAYMENT_SUCCESS_WEBHOOK]
@@ -81,6 +103,7 @@ lookup_keys:
   - "{json:data.order.order_id}"
   - "{json:data.customer_details.customer_id}"
   - "{json:data.subscription_details.subscription_id}"
+  - "{json:data.link_id}"
 event_time: {from: "{json:event_time}", unit: date}
 
 sample:

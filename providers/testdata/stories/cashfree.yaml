@@ -42,3 +42,14 @@
       body: |-
         {"type": "$type", "event_time": "$time", "data": {"payment_id": "pay-$n", "refund_id": "refund-$n",
          "refund_status": "SUCCESS"}}
+
+- name: a payment link is paid in part, and expires
+  events:
+    - type: PAYMENT_LINK_EVENT
+      body: |-
+        {"type": "$type", "event_time": "$time", "data": {"link_id": "link-$n", "link_status": "PARTIALLY_PAID",
+         "order": {"order_id": "CFPay_$n"}}}
+    - type: PAYMENT_LINK_EVENT
+      body: |-
+        {"type": "$type", "event_time": "$time", "data": {"link_id": "link-$n", "link_status": "EXPIRED",
+         "order": null}}
