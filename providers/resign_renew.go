@@ -2,8 +2,12 @@ package providers
 
 import (
 	"bytes"
+	"net/http"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A renewal changes only the time of a signature. So unlike Sign, it takes nothing on trust: each new signature
@@ -30,6 +34,50 @@ func (s *spec) isRenewable() bool {
 	}
 	return s.hasRenewableTime() ||
 		slices.ContainsFunc(s.others, func(other otherSignature) bool { return other.hasRenewableTime() })
+}
+
+func (s *resigner) HasOldSignature(headers inbox.Headers, now time.Time) bool {
+	if !s.scheme.Renewable {
+		return false
+	}
+
+	due := now.Add(-s.scheme.renewalAge())
+	isOld := func(signer *resigner) bool {
+		signedAt, ok := signer.storedTime(headers)
+		return ok && !signedAt.After(due)
+	}
+	return isOld(s) || slices.ContainsFunc(s.others, isOld)
+}
+
+// storedTime returns the signed time in stored headers, if they have one that can be renewed. It runs for each
+// attempt, so it reads only the signature's headers, and verifies nothing.
+func (s *resigner) storedTime(headers inbox.Headers) (_ time.Time, ok bool) {
+	spec := &s.v.spec
+	if !spec.hasRenewableTime() {
+		return time.Time{}, false
+	}
+
+	r := &Request{Header: http.Header{}}
+	for name, value := range headers.All() {
+		if spec.signature.in.isHeader(name) || spec.timestamp.in.isHeader(name) {
+			r.Header.Add(name, value)
+		}
+	}
+
+	c := s.v.calls.Get().(*requestState)
+	defer s.v.release(c)
+	c.begin(r)
+	s.candidates(c)
+	text, _ := s.timestamp(c)
+	return timeUnits[spec.timestamp.unit](text)
+}
+
+// isHeader reports whether the place reads the header, whose name is canonical.
+func (p *place) isHeader(name string) bool {
+	if p.kind == inHeaders {
+		return strings.HasPrefix(name, p.name)
+	}
+	return p.kind == inHeader && (name == p.name || slices.Contains(p.others, name))
 }
 
 // validSignature is one of a sheet's signatures, with the keys whose signatures a request has there.

@@ -49,12 +49,10 @@ type ResignScheme struct {
 // usualLifetime is the limit of most providers' libraries.
 const usualLifetime = 5 * time.Minute
 
-// RenewsAt reports whether a signature is renewed if its message has this age. That begins at a tenth of the lifetime,
-// and after 30 s at the latest. The rest is for wrong clocks and stricter apps: Paddle's sheet allows 30 s, but its
-// libraries 5 s.
-func (s ResignScheme) RenewsAt(age time.Duration) bool {
-	lifetime := min(cmp.Or(s.Lifetime, usualLifetime), usualLifetime)
-	return s.Renewable && age >= lifetime/10
+// renewalAge is the age from which a signature is renewed: a tenth of the lifetime, and at most 30 s. The rest is for
+// wrong clocks and stricter apps: Paddle's sheet allows 30 s, but its libraries 5 s.
+func (s ResignScheme) renewalAge() time.Duration {
+	return min(cmp.Or(s.Lifetime, usualLifetime), usualLifetime) / 10
 }
 
 // CheckFails reports whether an app that checks the provider's signature refuses all events, or those that it gets

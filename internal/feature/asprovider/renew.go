@@ -10,15 +10,11 @@ import (
 	"github.com/inboxd/inboxd/providers"
 )
 
-// alwaysYoung is the age below which no signature is renewed. It spares most attempts even the search for their source.
-const alwaysYoung = time.Second
-
-// Renew gives the provider's signature the time now, if the message is old. It is for a handler without as_provider,
-// and header has the headers of its attempt. It returns the new signatures, which only the app may see. If it can't
-// renew the signature for any reason, it changes nothing and returns nil, so the app gets the original.
+// Renew gives the provider's signature the time now, if it is old. It is for a handler without as_provider, and header
+// has the headers of its attempt. It returns the new signatures, which only the app may see. If it can't renew the
+// signature for any reason, it changes nothing and returns nil, so the app gets the original.
 func (b *Builder) Renew(h *inbox.Handler, m *inbox.Message, header http.Header, now time.Time) (signatures []string) {
-	age := now.Sub(m.ReceivedAt)
-	if age < alwaysYoung || !Fits(h) {
+	if !Fits(h) {
 		return nil
 	}
 
@@ -28,7 +24,7 @@ func (b *Builder) Renew(h *inbox.Handler, m *inbox.Message, header http.Header, 
 		return nil
 	}
 	signer, _ := b.signer(snapshot, source) // doctor reports a source whose secrets can't be used
-	if signer == nil || !signer.Scheme().RenewsAt(age) || !isFromProvider(m, header) {
+	if signer == nil || !signer.HasOldSignature(m.Headers, now) || !isFromProvider(m, header) {
 		return nil
 	}
 
