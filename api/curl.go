@@ -145,10 +145,10 @@ func (s *server) GetDeliveryRequest(
 		return nil, &apiError{kind: ProblemConflict, detail: "The request can't be signed: " + err.Error() + "."}
 	}
 	if h := handlers[i]; h.TypeInURL {
-		if h.URL, err = messagetype.FillURL(h.URL, m.MessageType); err != nil {
+		if h.URL, err = messagetype.FillURL(h.URL, out.MessageType); err != nil {
 			return nil, conflict("There is no request, because %v.", err)
 		}
-		h.SignedURL, _ = messagetype.FillURL(h.SignedURL, m.MessageType) // the type has just passed
+		h.SignedURL, _ = messagetype.FillURL(h.SignedURL, out.MessageType) // the type has just passed
 	}
 	to := or(request.Params.To, "")
 	if to == "" {

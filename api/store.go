@@ -99,6 +99,8 @@ type MessageStore interface {
 		ctx context.Context, f inbox.Filter, find browse.Find, after inbox.DeliveryID, limit int,
 	) (inbox.Page[*inbox.MessageState], inbox.Searched, error)
 	Message(ctx context.Context, id int64) (*inbox.MessageState, error)
+	// Items returns the reader for a source's messages, or nil if their items never have other types.
+	Items(sourceID int64) inbox.ItemReader
 	// MessageHead is Message without the body.
 	MessageHead(ctx context.Context, id int64) (*inbox.MessageState, error)
 	ListDeliveries(

@@ -90,10 +90,11 @@ func (s *server) TrySubscription(
 		}
 		var answer inbox.Answer
 		if h.Selects(m) {
-			answer = inbox.Ask(s.cfg.Expressions, registered[m.SourceID], &m.Message, []*inbox.Handler{h})[h.ID]
+			items := s.cfg.Store.Items(m.SourceID)
+			answer = inbox.Ask(s.cfg.Expressions, items, registered[m.SourceID], &m.Message, []*inbox.Handler{h})[h.ID]
 			if h.Expression != "" {
 				tried.Warnings = append(tried.Warnings,
-					s.cfg.Expressions.Warnings(ctx, &m.Message, registered[m.SourceID], h.Expression)...)
+					s.cfg.Expressions.Warnings(ctx, s.viewOf(h, &m.Message), registered[m.SourceID], h.Expression)...)
 			}
 		}
 		item := TriedMessage{

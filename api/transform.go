@@ -36,7 +36,7 @@ const maxTriedBytes = 8 << 20
 func (s *server) tryTransform(
 	ctx context.Context, h *inbox.Handler, source *inbox.Source, m *inbox.Message, item *TriedMessage,
 ) (size int, err error) {
-	if input, err := m.DecodedBody(); err == nil && len(input) <= maxTriedBytes {
+	if input, err := s.viewOf(h, m).DecodedBody(); err == nil && len(input) <= maxTriedBytes {
 		item.Input = new(strings.ToValidUTF8(string(input), "\uFFFD"))
 		size = len(input)
 	}
@@ -47,6 +47,14 @@ func (s *server) tryTransform(
 	}
 	item.Output = new(string(out.Body))
 	return size + len(out.Body), nil
+}
+
+// viewOf returns the handler's view of a message, or the message if that fails. The evaluation reports the failure.
+func (s *server) viewOf(h *inbox.Handler, m *inbox.Message) *inbox.Message {
+	if view, err := h.View(m, s.cfg.Store.Items(m.SourceID)); err == nil {
+		return view
+	}
+	return m
 }
 
 // inForm returns a message in the handler's body_form. Only an admin gets the other fields of its batch, which may
@@ -61,7 +69,7 @@ func (s *server) inForm(ctx context.Context, h *inbox.Handler, m *inbox.Message)
 
 // outgoing returns a stored message as the handler would receive it now.
 func (s *server) outgoing(ctx context.Context, h *inbox.Handler, m *inbox.Message) (*inbox.Message, error) {
-	if !h.BuildsBody() {
+	if !h.BuildsBody() && !h.TypeInURL {
 		return s.inForm(ctx, h, m), nil
 	}
 	source, err := s.cfg.Store.SourceByID(ctx, m.SourceID)
@@ -74,7 +82,10 @@ func (s *server) outgoing(ctx context.Context, h *inbox.Handler, m *inbox.Messag
 	if err != nil && ctx.Err() == nil {
 		return nil, &apiError{kind: ProblemConflict, detail: "The request can't be built: " + err.Error() + "."}
 	}
-	return out, err
+	if err != nil {
+		return nil, err
+	}
+	return s.inForm(ctx, h, out), nil
 }
 
 // GetSentBody handles GET /deliveries/{id}/body.

@@ -174,7 +174,7 @@ func (p *Processor) takeDecoded(h *inbox.Handler, d *queuedDelivery) bool {
 
 // decodes reports whether an attempt may decode the message's body. m may be nil.
 func decodes(h *inbox.Handler, m *inbox.Message) bool {
-	readsBody := h.BuildsBody() || h.AsProvider
+	readsBody := h.BuildsBody() || h.AsProvider || h.TypeInURL
 	return readsBody && m != nil && inbox.IsEncoded(m.Body)
 }
 

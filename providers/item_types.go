@@ -222,7 +222,8 @@ func (r *storedItems) readerOf(m *inbox.Message) *itemTypes {
 	return r.whole
 }
 
-func (r *storedItems) types(m *inbox.Message) []string {
+// Types implements inbox.ItemReader.
+func (r *storedItems) Types(m *inbox.Message) []string {
 	t := r.readerOf(m)
 	if t == nil {
 		return nil
@@ -244,9 +245,9 @@ func (r *storedItems) hasSeveral(m *inbox.Message) bool {
 	return t.hasSeveral(state)
 }
 
-// ItemTypes returns the reader for a source's stored messages, which is safe for concurrent use. It is nil if a
-// message's items never have other types than the message.
-func (c *Catalog) ItemTypes(src *inbox.Source) inbox.ItemTypeReader {
+// Items returns the reader for a source's messages. It is nil if a message's items never have other types than the
+// message.
+func (c *Catalog) Items(src *inbox.Source) inbox.ItemReader {
 	s, r, err := c.configured(src)
 	if err != nil || len(r.errs) > 0 {
 		return nil
@@ -255,8 +256,8 @@ func (c *Catalog) ItemTypes(src *inbox.Source) inbox.ItemTypeReader {
 	if items == nil || items.whole.read == nil {
 		return nil
 	}
-	return items.types
+	return items
 }
 
 // ItemTypes returns Item.ItemTypes for a message that was verified earlier.
-func (v *Verifier) ItemTypes(m *inbox.Message) []string { return v.storedItems.types(m) }
+func (v *Verifier) ItemTypes(m *inbox.Message) []string { return v.storedItems.Types(m) }

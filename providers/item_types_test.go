@@ -3,6 +3,7 @@ package providers_test
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -84,18 +85,59 @@ func TestItemTypes(t *testing.T) {
 				t.Errorf("Verify = %q with the items %q, want %q with %q", item.MessageType, item.ItemTypes, tt.own, want)
 			}
 
-			read := embedded(t).ItemTypes(source)
-			if read == nil {
-				read = func(*inbox.Message) []string { return nil }
+			reader := embedded(t).Items(source)
+			if reader == nil {
+				if len(want) > 0 {
+					t.Errorf("the source has no reader for the items %q", want)
+				}
+				return
 			}
 			headers := inbox.NewHeaders(inbox.Notes{Envelope: item.Envelope}, nil, nil)
 			for _, body := range [][]byte{item.Body, zipped(t, item.Body)} {
-				got := read(&inbox.Message{MessageType: item.MessageType, Headers: headers, Body: body})
-				if !slices.Equal(got, want) {
+				m := &inbox.Message{MessageType: item.MessageType, Headers: headers, Body: body}
+				if got := reader.Types(m); !slices.Equal(got, want) {
 					t.Errorf("the stored message has the items %q, want %q", got, want)
+				}
+				for _, itemType := range want {
+					wantOnly(t, reader, m, itemType)
 				}
 			}
 		})
+	}
+}
+
+// wantOnly checks that a message without the items of other types has just this type.
+func wantOnly(t *testing.T, reader inbox.ItemReader, m *inbox.Message, itemType string) {
+	t.Helper()
+	only := *m
+	only.Body = reader.Only(m, func(other string) bool { return other == itemType })
+	only.MessageType = itemType
+	if others := reader.Types(&only); !json.Valid(only.Body) || others != nil {
+		t.Errorf("Only(%q) = %s, which has the items %q", itemType, only.Body, others)
+	}
+}
+
+func TestOnlyItemsOfSomeTypes(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct{ provider, variant, body, wanted, want string }{
+		"the other bytes stay": {
+			"okta", "", `{"a": 1.0, "data": {"events": [{"eventType":"a"}, {"eventType": "b"}, {"eventType":"c"}]} }`,
+			"b c", `{"a": 1.0, "data": {"events": [{"eventType": "b"},{"eventType":"c"}]} }`,
+		},
+		"arrays in arrays": {
+			"meta", "field", metaEntries, "b message_reads",
+			`{"object":"page","entry":[{"id":"1","changes":[{"field":"b"}]},{"id":"2","messaging":[{"read":{"mid":"m"}}]}]}`,
+		},
+		"a byte order mark": {
+			"sendgrid", "", "\uFEFF" + ` [{"event":"open"},7,{"event":"bounce"}]`, "bounce", ` [{"event":"bounce"}]`,
+		},
+		"none is wanted": {"meta", "field", metaEntries, "c", ""},
+	} {
+		source, item := firstItem(t, tt.provider, tt.variant, "", tt.body)
+		wanted := func(itemType string) bool { return slices.Contains(strings.Fields(tt.wanted), itemType) }
+		if got := embedded(t).Items(source).Only(&inbox.Message{Body: item.Body}, wanted); string(got) != tt.want {
+			t.Errorf("%s: Only = %s, want %s", name, got, tt.want)
+		}
 	}
 }
 

@@ -69,7 +69,7 @@ func (c *Catalog) Objects(src *inbox.Source) (read func(*inbox.Message) string, 
 
 	isBatch := items.hasSeveral
 	if src.Provider == inbox.ProviderQueue { // any producer may send an array as one state
-		isBatch = func(m *inbox.Message) bool { return items.types(m) != nil }
+		isBatch = func(m *inbox.Message) bool { return items.Types(m) != nil }
 	}
 	return func(m *inbox.Message) string {
 		if object := readObject(m); object != "" && !isBatch(m) {

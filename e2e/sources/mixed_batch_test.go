@@ -4,8 +4,12 @@ package sources_test
 
 import (
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -156,28 +160,58 @@ func TestMixedBatchIsNotSuperseded(t *testing.T) {
 	wantWaiting(t, w, "users", "mixed", "several", "newer")
 }
 
-// These settings read the first event, so they would act on the wrong one.
-func TestMixedBatchSparesHandlersThatReadTheFirstEvent(t *testing.T) {
+// These settings read the first event, which must be one of the handler's.
+func TestMixedBatchForHandlersThatReadTheFirstEvent(t *testing.T) {
 	t.Parallel()
 	w, i := startOkta(t, nil)
-	handlers := map[string]map[string]any{
-		"transformed": {"transform": `{"delete": body.data.events[0].user}`},
-		"filtered":    {"expression": `body.data.events[0].user == "ada"`},
-		"routed":      {"type_in_url": true, "url": "http://127.0.0.1:1/{type}"},
-	}
-	for name, settings := range handlers {
-		maps.Copy(settings, map[string]any{"paused": true, "message_types": []string{"user.deleted"}})
-		rig.RegisterHandler(t, i, name, "http://127.0.0.1:1/", settings)
-	}
+	requests := make(chan string, 100)
+	app := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		requests <- r.URL.Path + " " + strings.Join(eventIDs.FindAllString(string(body), -1), " ")
+	}))
+	t.Cleanup(app.Close)
 
-	postOkta(t, i, "later", "user.created", "user.deleted")
-	postOkta(t, i, "first", "user.deleted", "user.created")
-
-	for name := range handlers {
+	postOkta(t, i, "stored", "user.created", "user.deleted")
+	const isDeletion = `message_type == "user.deleted" && body.data.events[0].eventType == message_type`
+	for name, settings := range map[string]map[string]any{
+		"transformed": {"transform": `{"delete": body.data.events[0].uuid}`},
+		"filtered":    {"expression": isDeletion},
+		"declining":   {"expression": `body.data.events[0].eventType == "user.created"`},
+		"routed":      {"type_in_url": true, "url": app.URL + "/routed/{type}"},
+	} {
+		settings["message_types"] = []string{"user.deleted"}
+		rig.RegisterHandler(t, i, name, app.URL+"/"+name, settings)
 		i.Expect(t, 0, "replay --missed --to-handler "+name)
-		rig.Eventually(t, "the job ends", func() bool {
-			return w.Count(t, `SELECT count(*) FROM job WHERE status = 'running'`) == 0
-		})
-		wantWaiting(t, w, name, "first")
+	}
+	rig.Eventually(t, "the jobs end", func() bool {
+		return w.Count(t, `SELECT count(*) FROM job WHERE status = 'running'`) == 0
+	})
+	postOkta(t, i, "later", "user.created", "user.deleted", "group.created", "user.deleted")
+	postOkta(t, i, "first", "user.deleted", "user.created")
+	rig.Eventually(t, "the deliveries end", func() bool { return w.Count(t, `SELECT count(*) FROM delivery`) == 0 })
+
+	var got []string
+	for len(requests) > 0 {
+		got = append(got, <-requests)
+	}
+	slices.Sort(got)
+	want := []string{
+		"/filtered first-0 first-1", "/filtered later-0 later-1 later-2 later-3", "/filtered stored-0 stored-1",
+		"/routed/user.deleted first-0 first-1", "/routed/user.deleted later-1 later-3", "/routed/user.deleted stored-1",
+		"/transformed first-0", "/transformed later-1", "/transformed stored-1",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the app got\n%q, want\n%q", got, want)
+	}
+
+	var tried client.TriedSubscription
+	try := map[string]any{
+		"message": "1", "message_types": []string{"user.deleted"}, "expression": isDeletion, "transform": "body.data",
+	}
+	i.Call(t, http.MethodPost, "/handlers/try", try, &tried)
+	if tried.Matched != 1 || strings.Contains(*tried.Items[0].Input+*tried.Items[0].Output, "user.created") {
+		t.Errorf("handlers try = %+v, want a match without the first event", tried)
 	}
 }
+
+var eventIDs = regexp.MustCompile(`[a-z]+-\d`)

@@ -98,7 +98,7 @@ func (g *Gateway) alarmHandlers(n inbox.Notice) []*inbox.Handler {
 			return true
 		}
 		m := alarmMessage(h, n)
-		answer, asked := inbox.Ask(snapshot.Expressions, ownSource, m, []*inbox.Handler{h})[h.ID]
+		answer, asked := inbox.Ask(snapshot.Expressions, nil, ownSource, m, []*inbox.Handler{h})[h.ID]
 		return !h.Subscribes(inbox.OwnSource, m.MessageType) || (asked && !answer.Yes)
 	})
 }

@@ -163,7 +163,7 @@ func (g *Gateway) openForwarder(ctx context.Context) error {
 		Dial: g.dialer.DialContext, Version: g.cfg.Version, Clock: g.snapshots.Now,
 		NetHTTP: g.cfg.Settings.NetHTTP, Functions: functions, Queues: g.cfg.Settings.queueDrivers(),
 		Instance: g.owner, Logger: g.cfg.Log,
-		Transformer: g.transformer, SignatureHeader: g.catalog.SignatureHeader,
+		Transformer: g.transformer, SignatureHeader: g.catalog.SignatureHeader, Snapshot: g.snapshots.Current,
 	})
 	g.closers = append(g.closers, g.forwarder.Close)
 	return nil

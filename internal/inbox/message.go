@@ -37,7 +37,7 @@ type Message struct {
 	FormerIDIsSecret bool
 
 	// ItemTypes are the distinct types of the items in Body, in their order. It is nil unless an item has another type
-	// than the message. They aren't stored: for a stored message, an ItemTypeReader reads them again.
+	// than the message. They aren't stored: for a stored message, an ItemReader reads them again.
 	ItemTypes []string
 
 	// LookupValues are the distinct values of the source's lookup keys. Snapshot.Route sets them, and so does a lookup.

@@ -19,6 +19,8 @@ type Snapshot struct {
 	LookupValues func(*Source, *Message) []LookupValue
 	// Tenant is like LookupValues for a source's TenantKey.
 	Tenant func(*Source, *Message) string
+	// Items implements ItemsOf. It may be nil.
+	Items func(sourceID int64) ItemReader
 
 	directory *directory // built by Follow; if nil, lookups scan the lists
 }

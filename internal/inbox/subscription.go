@@ -19,25 +19,42 @@ type Answer struct {
 	Stopped bool   // the Failure is a limit on reading the message, so the handler's delivery is parked
 }
 
-// Ask evaluates the expressions of the subscribed handlers on a message. The result is keyed by handler id and omits
-// handlers without an expression.
-func Ask(e Expressions, source *Source, m *Message, subscribed []*Handler) map[int64]Answer {
-	var asked []*Handler
-	var texts []string
+// Ask evaluates the expressions of the subscribed handlers, each on its View of a message. The result is keyed by
+// handler id and omits handlers without an expression.
+func Ask(e Expressions, items ItemReader, source *Source, m *Message, subscribed []*Handler) map[int64]Answer {
+	byView := make(map[string][]*Handler) // so that each view is built and parsed once
 	for _, h := range subscribed {
-		if h.Expression != "" {
-			asked = append(asked, h)
-			texts = append(texts, h.Expression)
+		if h.Expression == "" {
+			continue
+		}
+		view := ""
+		if !h.seesWhole(m) {
+			view = fmt.Sprintf("%q", h.itemTypesOf(m))
+		}
+		byView[view] = append(byView[view], h)
+	}
+
+	answers := make(map[int64]Answer)
+	for _, asked := range byView {
+		for i, answer := range askTogether(e, items, source, m, asked) {
+			answers[asked[i].ID] = answer
 		}
 	}
-	if len(asked) == 0 {
-		return nil
-	}
-	answers := make(map[int64]Answer, len(asked))
-	for i, answer := range e.Evaluate(m, source, texts) {
-		answers[asked[i].ID] = answer
-	}
 	return answers
+}
+
+// askTogether returns the answers of handlers that have the same View of a message.
+func askTogether(e Expressions, items ItemReader, source *Source, m *Message, asked []*Handler) []Answer {
+	view, err := asked[0].View(m, items)
+	if err != nil {
+		return slices.Repeat([]Answer{{Failure: err.Error(), Stopped: true}}, len(asked))
+	}
+
+	texts := make([]string, len(asked))
+	for i, h := range asked {
+		texts[i] = h.Expression
+	}
+	return e.Evaluate(view, source, texts)
 }
 
 // Declines returns why the handler's current subscription doesn't match the message, or "" if it matches. answer is
@@ -98,7 +115,7 @@ func (s *Snapshot) Route(source *Source, m *Message) {
 	for i, r := range m.Routes {
 		subscribed[i] = s.Handler(r.HandlerID)
 	}
-	answers := Ask(s.Expressions, source, m, subscribed)
+	answers := Ask(s.Expressions, s.ItemsOf(source.ID), source, m, subscribed)
 	var failures []ExpressionFailure
 	kept := m.Routes[:0]
 	for _, r := range m.Routes {

@@ -156,7 +156,7 @@ func NewTimeline(
 		t.addActedOn(act, attempts)
 	}
 	t.sort()
-	answers := Ask(now.Expressions, now.SourceByID(m.SourceID), &m.Message,
+	answers := Ask(now.Expressions, now.ItemsOf(m.SourceID), now.SourceByID(m.SourceID), &m.Message,
 		slices.DeleteFunc(slices.Clone(now.Handlers), func(h *Handler) bool {
 			return runs[h.ID] || !h.Selects(m)
 		}))

@@ -9,11 +9,11 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// ItemTypeReaders returns the reader for a source's messages, or nil if their items never have other types.
-type ItemTypeReaders func(sourceID int64) inbox.ItemTypeReader
+// ItemReaders returns the reader for a source's messages, or nil if their items never have other types.
+type ItemReaders func(sourceID int64) inbox.ItemReader
 
 // AddItemTypes sets the ItemTypes of messages. It reads only the bodies of sources that have a reader, and keeps none.
-func AddItemTypes(ctx context.Context, conn pg.Conn, readers ItemTypeReaders, messages ...*inbox.MessageState) error {
+func AddItemTypes(ctx context.Context, conn pg.Conn, readers ItemReaders, messages ...*inbox.MessageState) error {
 	var span pg.IDSpan
 	byID := make(map[int64]*inbox.MessageState)
 	for _, m := range messages {
@@ -36,8 +36,8 @@ func AddItemTypes(ctx context.Context, conn pg.Conn, readers ItemTypeReaders, me
 		stored := byID[id].Message
 		stored.Headers = headers
 		stored.Body = body
-		if read := readers(stored.SourceID); read != nil { // the source may have changed meanwhile
-			byID[id].ItemTypes = read(&stored)
+		if items := readers(stored.SourceID); items != nil { // the source may have changed meanwhile
+			byID[id].ItemTypes = items.Types(&stored)
 		}
 		return nil
 	})

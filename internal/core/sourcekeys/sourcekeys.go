@@ -1,5 +1,5 @@
 // Package sourcekeys says what the keys of a source's messages mean: which lane a message joins, of which object it is
-// a state, and whether a key is counted for each tenant. It also finds the reader of their items' types.
+// a state, and whether a key is counted for each tenant. It also finds the reader of their items.
 package sourcekeys
 
 import (
@@ -18,7 +18,7 @@ type Keys struct {
 	OwnKey                       func(*inbox.Message) string // nil if no message has its parent's key
 	OrderPerTenant, BizPerTenant bool
 	Lanes                        LaneRule
-	ItemTypes                    inbox.ItemTypeReader // nil if a message's items never have other types
+	Items                        inbox.ItemReader // nil if a message's items never have other types
 
 	source *inbox.Source // a snapshot keeps the pointer of an unchanged source
 	object func(*inbox.Message) string
@@ -55,7 +55,7 @@ func (r *Reader) OfSource(source *inbox.Source) *Keys {
 	}
 	keys := &Keys{source: source, Lanes: laneRuleOf(sheets, source)}
 	keys.object, _ = sheets.Objects(source)
-	keys.ItemTypes = sheets.ItemTypes(source)
+	keys.Items = sheets.Items(source)
 	keys.OwnKey = sheets.OwnKey(source)
 	if source.TenantKey != "" {
 		keys.OrderPerTenant, keys.BizPerTenant = sheets.PerTenant(source)

@@ -9,10 +9,10 @@ import (
 // DB runs the SQL of the tail and of listeners.
 type DB struct {
 	pool      pg.Pool
-	itemTypes browse.ItemTypeReaders
+	itemTypes browse.ItemReaders
 }
 
 // NewDB returns a DB that runs its statements on pool.
-func NewDB(pool pg.Pool, itemTypes browse.ItemTypeReaders) *DB {
+func NewDB(pool pg.Pool, itemTypes browse.ItemReaders) *DB {
 	return &DB{pool: pool, itemTypes: itemTypes}
 }

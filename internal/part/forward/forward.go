@@ -46,6 +46,8 @@ type Config struct {
 	// use net/http.
 	NetHTTP bool
 
+	// Snapshot returns the current sources. Without it, a transform and type_in_url see all items of a message.
+	Snapshot func() *inbox.Snapshot
 	// Transformer is required if any handler has a transform.
 	Transformer Transformer
 	// SignatureHeader returns the name of the header that has the signature of a source's requests, or "". It may be nil.
@@ -122,13 +124,21 @@ func (f *Forwarder) target(h *inbox.Handler) target {
 }
 
 // Forward makes one attempt to deliver m, which takes at most h.Timeout. source is the name of the message's source.
-// m is the result of Outgoing. The verdict is VerdictRelease if ctx ended before the handler could have received
-// anything.
+// If h.BuildsBody, m is the result of Outgoing. The verdict is VerdictRelease if ctx ended before the handler could
+// have received anything.
 //
 // Result.Error never contains a secret or any part of the message.
 func (f *Forwarder) Forward(
 	ctx context.Context, h *inbox.Handler, source string, c inbox.Claim, m *inbox.Message,
 ) inbox.Result {
+	if h.TypeInURL && !h.BuildsBody() {
+		var err error
+		if m, err = f.ownItems(h, m); err != nil {
+			return inbox.Result{
+				Claim: c, Verdict: inbox.VerdictPermanent, Class: inbox.ClassRequest, Error: "not sent: " + err.Error(),
+			}
+		}
+	}
 	return f.target(h).forward(ctx, h, source, c, f.InForm(h, m))
 }
 

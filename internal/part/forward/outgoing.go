@@ -17,16 +17,21 @@ type Transformer interface {
 	Transform(ctx context.Context, h *inbox.Handler, source *inbox.Source, m *inbox.Message) ([]byte, error)
 }
 
-// Outgoing returns the message as the handler receives it. Pass the result to Forward, Sign or Request. Unless
-// h.BuildsBody, it is m itself. m is never changed. source is the message's source, or nil if it isn't registered.
+// Outgoing returns the message as the handler receives it. Pass the result to Forward, Sign or Request. Without a
+// transform or type_in_url, it is m itself. m is never changed. source is the message's source, or nil if it isn't
+// registered.
 //
 // Unless ctx has ended, an error means that no body can be built with the handler's current settings. It contains no
 // part of the message.
 func (f *Forwarder) Outgoing(
 	ctx context.Context, h *inbox.Handler, source *inbox.Source, m *inbox.Message,
 ) (*inbox.Message, error) {
-	if !h.BuildsBody() {
+	if !h.BuildsBody() && !h.TypeInURL {
 		return m, nil
+	}
+	m, err := f.ownItems(h, m)
+	if err != nil || !h.BuildsBody() {
+		return m, err
 	}
 
 	cfg := &f.http.cfg

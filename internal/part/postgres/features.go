@@ -99,7 +99,7 @@ func (db *DB) usePool(pool configuredPool) {
 	db.signinDB = signin.NewDB(pool)
 	db.relayDB = relaystate.NewDB(pool)
 	db.browseDB = browse.NewDB(pool)
-	db.tailDB = tail.NewDB(pool, db.ItemTypes)
+	db.tailDB = tail.NewDB(pool, db.Items)
 	db.diagnosisDB = diagnosis.NewDB(pool)
 	db.retentionDB = retention.NewDB(pool)
 	db.statsDB = stats.NewDB(pool, core{db})
@@ -155,7 +155,7 @@ func (c core) Subscribers(
 
 func (c core) Snapshot() *inbox.Snapshot { return c.db.snapshot() }
 
-func (c core) ItemTypes(sourceID int64) inbox.ItemTypeReader { return c.db.ItemTypes(sourceID) }
+func (c core) Items(sourceID int64) inbox.ItemReader { return c.db.Items(sourceID) }
 
 func (c core) RequestTrials(ctx context.Context, handlers []int64) { c.db.requestTrials(ctx, handlers) }
 

@@ -15,10 +15,8 @@ import (
 // WithExpressions sets the evaluator for handlers' expressions. Without it, no handler may have an expression.
 func WithExpressions(e inbox.Expressions) Option { return func(db *DB) { db.expressions = e } }
 
-// ItemTypes returns the reader for a source's stored messages, or nil if their items never have other types.
-func (db *DB) ItemTypes(sourceID int64) inbox.ItemTypeReader {
-	return db.sourceKeys.Of(sourceID).ItemTypes
-}
+// Items returns the reader for a source's messages, or nil if their items never have other types.
+func (db *DB) Items(sourceID int64) inbox.ItemReader { return db.sourceKeys.Of(sourceID).Items }
 
 // Message returns a message with its headers, body, item types and deliveries, or ErrNotFound.
 func (db *DB) Message(ctx context.Context, id int64) (*inbox.MessageState, error) {
@@ -26,8 +24,8 @@ func (db *DB) Message(ctx context.Context, id int64) (*inbox.MessageState, error
 	if err != nil {
 		return nil, err
 	}
-	if read := db.ItemTypes(m.SourceID); read != nil {
-		m.ItemTypes = read(&m.Message)
+	if items := db.Items(m.SourceID); items != nil {
+		m.ItemTypes = items.Types(&m.Message)
 	}
 	return m, nil
 }
@@ -38,10 +36,10 @@ func (db *DB) subscribers(
 	ctx context.Context, conn pg.Conn, m *inbox.MessageState, registered []*inbox.Handler,
 ) (subscribed []*inbox.Handler, stopped map[inbox.DeliveryID]string, _ error) {
 	needsItemTypes := func(h *inbox.Handler) bool {
-		return h.SubscribesTo(m.Source) && (!h.Selects(m) || h.Expression != "")
+		return h.SubscribesTo(m.Source) && !h.Selects(m)
 	}
 	if slices.ContainsFunc(registered, needsItemTypes) {
-		if err := browse.AddItemTypes(ctx, conn, db.ItemTypes, m); err != nil {
+		if err := browse.AddItemTypes(ctx, conn, db.Items, m); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -65,7 +63,7 @@ func (db *DB) subscribers(
 	} else if err != nil {
 		return nil, nil, err
 	}
-	answers := inbox.Ask(db.expressions, source, &m.Message, subscribed)
+	answers := inbox.Ask(db.expressions, db.Items(m.SourceID), source, &m.Message, subscribed)
 	stopped = make(map[inbox.DeliveryID]string)
 	return slices.DeleteFunc(subscribed, func(h *inbox.Handler) bool {
 		answer, asked := answers[h.ID]

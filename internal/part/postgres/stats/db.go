@@ -27,8 +27,8 @@ type Core interface {
 	OpenBreakers(ctx context.Context) (map[int64]inbox.OpenBreaker, error)
 	// Snapshot returns the current sources and handlers.
 	Snapshot() *inbox.Snapshot
-	// ItemTypes returns the reader for a source's stored messages, or nil if their items never have other types.
-	ItemTypes(sourceID int64) inbox.ItemTypeReader
+	// Items returns the reader for a source's stored messages, or nil if their items never have other types.
+	Items(sourceID int64) inbox.ItemReader
 }
 
 // NewDB returns a DB that runs its statements on pool.

@@ -96,7 +96,7 @@ func (db *DB) chooseUnroutedTypes(ctx context.Context, changed bool) error {
 func (db *DB) sampleWithItems(ctx context.Context) ([]sampled, error) {
 	rows, _ := db.pool.Query(ctx, readSampledSources)
 	sources, err := pgx.CollectRows(rows, pgx.RowTo[int64])
-	sources = slices.DeleteFunc(sources, func(id int64) bool { return db.core.ItemTypes(id) == nil })
+	sources = slices.DeleteFunc(sources, func(id int64) bool { return db.core.Items(id) == nil })
 	if err != nil || len(sources) == 0 {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (db *DB) readItemTypes(ctx context.Context, sample []sampled) (complete boo
 		}
 		messages, err := browse.MessagesOf(ctx, db.pool, span)
 		if err == nil {
-			err = browse.AddItemTypes(ctx, db.pool, db.core.ItemTypes, messages...)
+			err = browse.AddItemTypes(ctx, db.pool, db.core.Items, messages...)
 		}
 		if err != nil {
 			return false, err
