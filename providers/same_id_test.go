@@ -138,6 +138,21 @@ func TestSameID(t *testing.T) {
 			"5", "5", true,
 		},
 		{
+			"paystack", "two pending refunds",
+			`{"event": "refund.pending", "data": {"refund_reference": null, "amount": $}}`,
+			"5", "5", true,
+		},
+		{
+			"paystack", "a retry of a refund with a reference",
+			`{"event": "refund.processed", "data": {"refund_reference": "$"}}`,
+			"f1", "f1", false,
+		},
+		{
+			"paystack", "two refunds with references",
+			`{"event": "refund.processed", "data": {"refund_reference": "$"}}`,
+			"f1", "f2", true,
+		},
+		{
 			"paystack", "a retry of a refund with an id",
 			`{"event": "refund.processed", "data": {"id": $}}`,
 			"5", "5", false,

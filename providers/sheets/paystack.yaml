@@ -77,7 +77,20 @@ variants:
       - text: "{fresh}"
         when: [{value: "{json:event}", matches: 'refund\..*'}, {value: "{json:data.id}", present: false}]
       - sha256:{sha256:body}
-default: every-refund
+  by-refund-reference:
+    replaces: every-refund
+    caveats:
+      - A pending refund may have no reference, so your app also gets each retry that Paystack sends of its events.
+    message_id:
+      - text: "{json:event}:{json:data.id}"
+        when: [{value: "{json:event}", matches: 'charge\.success|transfer\..*'}]
+      # Once a refund has a reference, its body differs from that of any other refund.
+      - text: "{fresh}"
+        when:
+          - {value: "{json:event}", matches: 'refund\..*'}
+          - {value: ["{json:data.id}", "{json:data.refund_reference}"], present: false}
+      - sha256:{sha256:body}
+default: by-refund-reference
 unnamed: original
 
 secrets:
