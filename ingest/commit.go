@@ -47,7 +47,8 @@ type submission struct {
 	messages []inbox.Message
 	version  int64 // version of the snapshot that was used to route the messages
 	bytes    int
-	spooled  bool // it comes from the spool
+	spooled  bool   // it comes from the spool
+	retryKey string // see retryKey; only a Recheck sets it
 
 	// The flusher sets stored and err, and then closes done. Other goroutines must not access them before that.
 	stored []inbox.Stored

@@ -22,6 +22,10 @@ type RecheckStore interface {
 	Quarantined(ctx context.Context, id int64) (*inbox.Quarantined, error)
 	// QuarantinedByID is like Quarantined for several requests. It omits those that no longer exist.
 	QuarantinedByID(ctx context.Context, ids []int64) (map[int64]*inbox.Quarantined, error)
+	// SameBody returns the unacknowledged requests of which a source has several with one body, if one of those is among
+	// ids. It omits the requests with the reason inbox.Repeated.
+	SameBody(ctx context.Context, ids []int64) ([]int64, error)
+	MarkRepeated(ctx context.Context, ids []int64) error
 	// Accept atomically stores the messages of a quarantined request, with its original arrival time, and removes the
 	// request from the quarantine. It returns the same errors as Store.Insert, and inbox.ErrNotFound if the request no
 	// longer exists. If a message has a known id but a different body, the request stays in the quarantine, unless the
@@ -62,7 +66,8 @@ const (
 //
 // Requests that were quarantined for inbox.DifferentBody are skipped unless the filter selects them by id or by that
 // reason. In that case their messages are stored in addition to the messages that have the same ids. Requests to a
-// disabled source must be selected in the same way.
+// disabled source must be selected in the same way, and so must those that have the reason inbox.Repeated. Run gives
+// that reason to all but one of equal requests with a {fresh} id, unless the filter has their ids.
 func (c *Recheck) Run(
 	ctx context.Context, by inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, dryRun bool,
 ) ([]inbox.Verification, error) {
@@ -70,7 +75,13 @@ func (c *Recheck) Run(
 	if err := c.Snapshots.Refresh(ctx); err != nil {
 		return nil, err
 	}
-	list, err := c.Store.ListQuarantineFrom(ctx, f, after, limit)
+	listed := f
+	listed.OrRepeated = after > 0 && !dryRun // an earlier page may have changed their reason, and they must be reported
+	list, err := c.Store.ListQuarantineFrom(ctx, listed, after, limit)
+	if err != nil {
+		return nil, err
+	}
+	left, err := c.leaveOut(ctx, f, list, dryRun)
 	if err != nil {
 		return nil, err
 	}
@@ -83,10 +94,9 @@ func (c *Recheck) Run(
 		}
 	}()
 
-	asked := len(f.IDs) > 0 || f.RefusedFor != ""
 	for len(list) > 0 {
 		n := groupSize(list)
-		results, err := c.verifyGroup(ctx, by, list[:n], asked, dryRun)
+		results, err := c.verifyGroup(ctx, by, list[:n], left, dryRun)
 		for _, v := range results {
 			fresh = fresh || slices.ContainsFunc(v.Stored, func(s inbox.Stored) bool { return !s.Duplicate })
 		}
@@ -97,6 +107,39 @@ func (c *Recheck) Run(
 		list = list[n:]
 	}
 	return verified, nil
+}
+
+// leftOut has the requests that stay in the quarantine whether they would pass or not, with the reason for each.
+type leftOut map[int64]string
+
+// leaveOut decides which requests of a page stay.
+func (c *Recheck) leaveOut(
+	ctx context.Context, f inbox.QuarantineFilter, page []inbox.Quarantined, dryRun bool,
+) (leftOut, error) {
+	repeats, err := c.findRepeats(ctx, f, page)
+	if err == nil && len(repeats) > 0 && !dryRun {
+		// This comes before the acceptance. Otherwise a crash between the two would let the next run accept another copy.
+		err = c.Store.MarkRepeated(ctx, repeats)
+	}
+
+	left := make(leftOut)
+	for _, q := range page {
+		if isLeftOut(&q, f) {
+			left[q.ID] = q.RefusedFor
+		}
+	}
+	for _, id := range repeats {
+		left[id] = inbox.Repeated
+	}
+	return left, err
+}
+
+// isLeftOut reports whether a request stays in the quarantine because the filter doesn't ask for it. An operator who
+// rechecks everything after fixing a secret doesn't want second copies of messages, or messages that were refused on
+// purpose.
+func isLeftOut(q *inbox.Quarantined, f inbox.QuarantineFilter) bool {
+	isAsked := len(f.IDs) > 0 || f.RefusedFor == q.RefusedFor
+	return !isAsked && slices.Contains([]string{inbox.DifferentBody, inbox.SourceDisabled, inbox.Repeated}, q.RefusedFor)
 }
 
 // goneMeanwhile is the result for a request that left the quarantine after it was listed.
@@ -221,5 +264,6 @@ func (c *Recheck) read(
 	s = newSubmission(source, withoutSecrets(withoutDropped(request, items[0].Query), source), items)
 	_, headers, _ := bytes.Cut(head, []byte("\r\n"))
 	s.keepOriginal(inbox.Headers(headers).Original(), q.Body, items)
+	s.retryKey = retryKey(snapshot, s, items, q.Body)
 	return s, "", ""
 }

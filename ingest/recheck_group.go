@@ -33,15 +33,15 @@ func groupSize(list []inbox.Quarantined) int {
 // verifyGroup returns the results of listed requests, in their order. After an error, it returns those before the
 // failed one.
 func (c *Recheck) verifyGroup(
-	ctx context.Context, by inbox.Actor, group []inbox.Quarantined, asked, dryRun bool,
+	ctx context.Context, by inbox.Actor, group []inbox.Quarantined, left leftOut, dryRun bool,
 ) (verified []inbox.Verification, err error) {
 	if len(group) == 1 {
-		return c.verifyEach(ctx, by, group, asked, dryRun)
+		return c.verifyEach(ctx, by, group, left, dryRun)
 	}
 
 	var ids []int64
 	for _, q := range group {
-		if !isLeftOut(&q, asked) {
+		if left[q.ID] == "" {
 			ids = append(ids, q.ID)
 		}
 	}
@@ -51,11 +51,11 @@ func (c *Recheck) verifyGroup(
 	}
 
 	for len(group) > 0 {
-		part := c.readPart(group, requests, asked, dryRun)
+		part := c.readPart(group, requests, left, dryRun)
 		n := len(part.verified)
 		results, err := c.acceptPart(ctx, by, part)
 		if results == nil && err == nil {
-			results, err = c.verifyEach(ctx, by, group[:n], asked, dryRun)
+			results, err = c.verifyEach(ctx, by, group[:n], left, dryRun)
 		}
 		verified = append(verified, results...)
 		if err != nil {
@@ -68,11 +68,11 @@ func (c *Recheck) verifyGroup(
 
 // verifyEach is like verifyGroup, with a transaction for each request.
 func (c *Recheck) verifyEach(
-	ctx context.Context, by inbox.Actor, group []inbox.Quarantined, asked, dryRun bool,
+	ctx context.Context, by inbox.Actor, group []inbox.Quarantined, left leftOut, dryRun bool,
 ) (verified []inbox.Verification, _ error) {
 	for _, q := range group {
-		if isLeftOut(&q, asked) {
-			verified = append(verified, inbox.Verification{Quarantined: q, Refused: q.RefusedFor})
+		if left[q.ID] != "" {
+			verified = append(verified, inbox.Verification{Quarantined: q, Refused: left[q.ID]})
 			continue
 		}
 
@@ -87,12 +87,6 @@ func (c *Recheck) verifyEach(
 	return verified, nil
 }
 
-// isLeftOut reports whether a request stays in the quarantine unless it was asked for. An operator who rechecks
-// everything after fixing a secret doesn't want second copies of messages, or messages that were refused on purpose.
-func isLeftOut(q *inbox.Quarantined, asked bool) bool {
-	return (q.RefusedFor == inbox.DifferentBody || q.RefusedFor == inbox.SourceDisabled) && !asked
-}
-
 // groupPart has the requests of one transaction.
 type groupPart struct {
 	snapshot *inbox.Snapshot
@@ -102,7 +96,7 @@ type groupPart struct {
 
 // readPart verifies and routes as many of the first requests as fit into one transaction, and at least one.
 func (c *Recheck) readPart(
-	group []inbox.Quarantined, requests map[int64]*inbox.Quarantined, asked, dryRun bool,
+	group []inbox.Quarantined, requests map[int64]*inbox.Quarantined, left leftOut, dryRun bool,
 ) groupPart {
 	part := groupPart{snapshot: c.Snapshots.Current(), passed: make(map[int64]*submission)}
 	rows := 0
@@ -110,8 +104,8 @@ func (c *Recheck) readPart(
 		v := inbox.Verification{Quarantined: listed}
 		var s *submission
 		switch q := requests[listed.ID]; {
-		case isLeftOut(&listed, asked):
-			v.Refused = listed.RefusedFor
+		case left[listed.ID] != "":
+			v.Refused = left[listed.ID]
 		case q == nil:
 			v.Refused = goneMeanwhile
 		default:

@@ -352,6 +352,7 @@ func (c *Catalog) Configure(src *inbox.Source) (*Verifier, error) {
 	// An event that is fetched from the provider's list has no query, and must get the same id as its webhook.
 	sheet, _ := c.sheet(src.Provider)
 	v.query = v.queryRules(src, src.QueryInID && sheet.events == nil)
+	v.noRetries = sheet.facts.NoRetries
 	v.unsignedKind = sheet.unsignedKind.compile(v.build)
 	v.wantStoredKeys(c.AllLookupKeys(src)...)
 	v.wantStoredKeys(src.TenantKey)

@@ -13,6 +13,7 @@ type idChoice struct {
 	read    textReader
 	apart   textReader // distinguishes messages with the same id; may be nil
 	derived bool       // inboxd computes the id
+	fresh   bool       // the id or its suffix is random
 	whole   bool       // different bodies always get different ids
 	inBody  bool       // all its places are in the body
 	raw     rawHasher
@@ -24,6 +25,7 @@ func (b *compiler) idChoice(t template) idChoice {
 		text:    t.String(),
 		read:    t.compileKey(b),
 		derived: t.has(place.isDerived),
+		fresh:   t.has(place.isRandom),
 		whole:   t.has(differsForEachBody),
 		inBody:  !slices.ContainsFunc(places, b.isOutsideBody),
 		raw:     b.compileRaw(places),
@@ -31,6 +33,7 @@ func (b *compiler) idChoice(t template) idChoice {
 	head := t[0].head
 	if head != nil && head.apart != nil {
 		choice.apart = head.apart.compileKey(b)
+		choice.fresh = choice.fresh || head.apart.has(place.isRandom)
 	}
 	return choice
 }

@@ -225,6 +225,8 @@ func (p place) hasSecret() bool { return p.kind == inSecret || p.kind == formLis
 // isDerived reports whether inboxd computes the place's text, instead of reading an id that the provider sent.
 func (p place) isDerived() bool { return p.kind == ofSHA256 || p.kind == ofFields || p.kind == isFresh }
 
+func (p place) isRandom() bool { return p.kind == isFresh }
+
 // textReader returns the text of a place or template in a request, or false if it has no value.
 type textReader func(*requestState) (string, bool)
 
@@ -303,7 +305,10 @@ func (p place) compile(b *compiler) textReader {
 			return c.textOf(c.openedValues[slot], c.opened, true)
 		}
 	case isFresh:
-		return func(*requestState) (string, bool) { return rand.Text(), true }
+		return func(c *requestState) (string, bool) {
+			c.fresh = rand.Text()
+			return c.fresh, true
+		}
 	case ofFields:
 		return compileFields(b, p.fields)
 	case ofHMAC:

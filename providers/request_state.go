@@ -43,6 +43,7 @@ type requestState struct {
 	event      eventState // whether the body is a CloudEvent
 
 	remarks []string // about the message that is being read
+	fresh   string   // the latest text of {fresh}
 	detail  string   // why the request is refused
 
 	readRaw  []byte // the JSON value that was read last

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -42,6 +43,7 @@ type Request struct {
 type Item struct {
 	MessageID   string // 1 to 512 bytes of UTF-8 without NUL, like the type and keys if they are set
 	Apart       string // the suffix of MessageID that starts with "~", if the provider's ids aren't unique
+	Fresh       string // the part of MessageID that {fresh} has made up, or ""
 	MessageType string
 	BizKey      string // "" unless the source's settings list the type under biz_key
 	BizScope    string // the scope in which type and key are unique; "" means this source only
@@ -169,6 +171,7 @@ type Verifier struct {
 	storedItems *storedItems // nil if the sheet describes no items
 
 	keepsScan bool // see keptScan
+	noRetries bool // see Facts
 }
 
 // Verify returns the messages of a genuine request, one or more. The error is a *RejectError or ErrBusy.
@@ -320,6 +323,9 @@ func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reaso
 		}
 		return Item{}, NoMessageID
 	}
+	if strings.Contains(item.MessageID, c.fresh) {
+		item.Fresh = c.fresh
+	}
 	if as.unhashed != nil {
 		remarks := c.remarks
 		if former, _, _ := as.unhashed.messageID(c); former != "" && former != item.MessageID {
@@ -364,6 +370,12 @@ func (v *Verifier) Compared(part bool) func(body []byte) []byte {
 		return v.each.compared
 	}
 	return v.whole.compared
+}
+
+// MissesRetries reports whether the sender retries, and its requests may get a {fresh} id, which hides that.
+func (v *Verifier) MissesRetries() bool {
+	isFresh := func(choice idChoice) bool { return choice.fresh }
+	return !v.noRetries && (slices.ContainsFunc(v.whole.id, isFresh) || slices.ContainsFunc(v.each.id, isFresh))
 }
 
 // Answer returns the response to the provider for a stored request.

@@ -40,6 +40,10 @@ type Quarantined struct {
 	Waited time.Duration
 }
 
+// Repeated is the quarantine reason of an authentic request with a {fresh} id, if an equal one was accepted in its
+// place. It is probably the sender's retry of that one.
+const Repeated = "repeated"
+
 // QuarantineLimits limits the size of the quarantine. When a limit is exceeded, the oldest requests of the most
 // frequent reasons are deleted. The limits don't apply to held requests, or to those with the reason DifferentBody.
 type QuarantineLimits struct {
@@ -59,14 +63,16 @@ type QuarantineFilter struct {
 
 	// Refused omits the requests with the reason DifferentBody, whose number has no limit.
 	Refused bool
+	// OrRepeated lets the reason Repeated match RefusedFor too.
+	OrRepeated bool
 }
 
 // Verification is the result of verifying a quarantined request again.
 type Verification struct {
 	Quarantined
 	// Refused is the reason why the request is still refused. If it is "", the request is now valid and has left the
-	// quarantine, except in a dry run. DifferentBody means that the request is authentic, but stays in quarantine until
-	// an operator selects it by its id or by that reason.
+	// quarantine, except in a dry run. DifferentBody and Repeated mean that the request is authentic, but stays in
+	// quarantine until an operator selects it by its id or by that reason.
 	Refused string
 	// RefusedDetail describes the current problem with the body or the id. It is "" if Refused needs no detail.
 	RefusedDetail string

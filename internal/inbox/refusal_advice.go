@@ -42,6 +42,8 @@ var advice = map[string]string{
 	"basic_auth": "the basic auth user or password doesn't match the source's",
 	DifferentBody: "the request was acknowledged as a duplicate: a stored message has the same id but a " +
 		"different body, query, path or type",
+	Repeated: "an equal request was accepted, so this is probably the sender's retry: verify it by its number only if " +
+		"it is a separate event",
 	"refused": "the request is authentic, but its id, type or one of its keys is too long or is not " +
 		"valid text",
 	"misconfigured":      "the source's secret or settings can't be used: the findings say why",

@@ -137,7 +137,7 @@ WITH refusals AS MATERIALIZED (
     FROM refusals
 ), kept AS MATERIALIZED (
     SELECT refused_for = @disabled AS while_disabled, refused_for = ANY (@unsigned_reasons) AS is_unsigned,
-           received_at BETWEEN @from AND @to AS is_during
+           received_at BETWEEN @from AND @to AND refused_for <> @repeated AS needs_action
     FROM quarantine
     WHERE source_id = @source AND received_at >= (SELECT since FROM series) AND refused_for <> @different AND NOT held
 ), handled AS MATERIALIZED (
@@ -146,9 +146,9 @@ WITH refusals AS MATERIALIZED (
     WHERE source_id = @source AND action = ANY (@actions) AND before ->> 'refused_for' <> @different
       AND (before ->> 'received_at')::timestamptz >= (SELECT since FROM series)
 )
-SELECT (SELECT count(*) FROM kept WHERE is_during AND NOT while_disabled AND NOT is_unsigned),
-       (SELECT count(*) FROM kept WHERE is_during AND is_unsigned),
-       (SELECT count(*) FROM kept WHERE is_during AND while_disabled),
+SELECT (SELECT count(*) FROM kept WHERE needs_action AND NOT while_disabled AND NOT is_unsigned),
+       (SELECT count(*) FROM kept WHERE needs_action AND is_unsigned),
+       (SELECT count(*) FROM kept WHERE needs_action AND while_disabled),
        had_signed, had_token, counted, first_at, unkept,
        (SELECT count(*) FROM kept WHERE NOT is_unsigned),
        (SELECT count(*) FROM handled WHERE NOT is_unsigned),
@@ -160,6 +160,7 @@ func (db *DB) Quarantined(ctx context.Context, source int64, from, to time.Time)
 	err = db.pool.QueryRow(ctx, countQuarantined, pg.Planned, pgx.StrictNamedArgs{
 		"source": source, "from": from, "to": to, "disabled": inbox.SourceDisabled, "different": inbox.DifferentBody,
 		"unsigned_reasons": tally.ForeignReasons(), "with_token": string(tally.Unsigned), "lag": beginningLag,
+		"repeated":     inbox.Repeated,
 		"signed_kinds": []string{string(tally.Unproven), string(tally.Missed)},
 		"actions":      []string{string(inbox.QuarantineAccept), string(inbox.QuarantineDelete)},
 	}).Scan(&q.Signed, &q.Unsigned, &q.WhileDisabled, &q.HadSigned, &q.HadToken, &q.Counted,

@@ -14,7 +14,7 @@ import (
 
 // authenticReasons are those for which a request is quarantined after it has passed verification.
 var authenticReasons = []string{
-	inbox.DifferentBody, inbox.SourceDisabled, RefusedByDatabase, tally.TooManyItems,
+	inbox.DifferentBody, inbox.SourceDisabled, inbox.Repeated, RefusedByDatabase, tally.TooManyItems,
 	string(providers.MalformedBody), string(providers.NoMessageID),
 }
 

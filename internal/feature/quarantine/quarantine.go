@@ -214,7 +214,9 @@ const (
 	quarantineFilter = `
 FROM quarantine AS q
 WHERE (@ids::bigint[] IS NULL OR id = ANY (@ids)) AND (@source::bigint = 0 OR source_id = @source)
-  AND (@refused_for::text = '' OR refused_for = @refused_for) AND received_at >= @from AND received_at < @to
+  AND (@refused_for::text = '' OR refused_for = @refused_for
+       OR (@or_repeated::boolean AND refused_for = '` + inbox.Repeated + `'))
+  AND received_at >= @from AND received_at < @to
   AND (held OR NOT @held::boolean) AND (` + isRefused + ` OR NOT @refused::boolean)
   AND (@different_from::bigint = 0 OR different_from @> ARRAY [@different_from::bigint])
   AND (@sources::bigint[] IS NULL OR source_id = ANY (@sources))
@@ -251,7 +253,7 @@ func (db *DB) listQuarantine(
 ) ([]inbox.Quarantined, error) {
 	args := pg.WithReach(f.Within, pgx.StrictNamedArgs{
 		"after": after, "ids": f.IDs, "source": f.SourceID, "refused_for": f.RefusedFor, "limit": limit,
-		"held": f.Held, "refused": f.Refused, "different_from": differentFrom,
+		"held": f.Held, "refused": f.Refused, "or_repeated": f.OrRepeated, "different_from": differentFrom,
 		"from": pg.OrInfinity(f.From, pgtype.NegativeInfinity), "to": pg.OrInfinity(f.To, pgtype.Infinity),
 	})
 	delete(args, "handlers")

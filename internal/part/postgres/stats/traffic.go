@@ -73,7 +73,7 @@ SELECT s.id, s.name, coalesce(t.accepted, 0), coalesce(t.refused, 0), greatest(t
        CASE WHEN s.enabled THEN s.silent_after ELSE '0' END, s.updated_at, q.id, q.refused_for, q.received_at,
        coalesce(q.received_at > greatest(t.accepted_at, m.received_at, s.updated_at), false),
        (SELECT count(*) FROM (SELECT received_at FROM quarantine
-                              WHERE source_id = s.id AND refused_for NOT IN (@different, @disabled)
+                              WHERE source_id = s.id AND refused_for NOT IN (@different, @disabled, @repeated)
                               ORDER BY id DESC LIMIT @run) AS r
         WHERE s.queue = '' AND r.received_at > greatest(t.accepted_at, m.received_at, '-infinity')),
        disabled.requests, disabled.last_at
@@ -98,7 +98,7 @@ LEFT JOIN LATERAL (
 ) AS m ON true
 LEFT JOIN LATERAL (
     SELECT id, refused_for, received_at FROM quarantine
-    WHERE source_id = s.id AND refused_for NOT IN (@different, @disabled) ORDER BY id DESC LIMIT 1
+    WHERE source_id = s.id AND refused_for NOT IN (@different, @disabled, @repeated) ORDER BY id DESC LIMIT 1
 ) AS q ON s.queue = ''
 WHERE s.deleted_at IS NULL AND (s.enabled OR @disabled_too)
   AND (@sources::bigint[] IS NULL OR s.id = ANY (@sources))
@@ -183,7 +183,7 @@ func (db *DB) SourceStats(ctx context.Context, within *inbox.Reach) ([]inbox.Sou
 
 func (db *DB) sourceStats(ctx context.Context, within *inbox.Reach, disabledToo bool) ([]inbox.SourceStats, error) {
 	args := pg.WithReach(within, pgx.StrictNamedArgs{
-		"window": inbox.TrafficWindow, "different": inbox.DifferentBody, "run": inbox.RefusedRun,
+		"window": inbox.TrafficWindow, "different": inbox.DifferentBody, "repeated": inbox.Repeated, "run": inbox.RefusedRun,
 		"disabled": inbox.SourceDisabled, "unverified": providers.UnverifiedPrefix, "disabled_too": disabledToo,
 	})
 	delete(args, "handlers")
