@@ -22,6 +22,7 @@ const words: Record<string, string> = {
   needs_confirmation: 'Needs confirmation',
   different_body: 'Known id with a different body, query, path or type',
   source_disabled: 'The source was disabled',
+  repeated: 'Probably a retry of an accepted request',
   refused: 'Can’t be stored'
 }
 
