@@ -1,11 +1,11 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
@@ -102,7 +102,7 @@ func (c *Recheck) groupEqual(ctx context.Context, snapshot *inbox.Snapshot, ids 
 
 // retryKey returns what a verified request shares with its retries, or "" if it has no {fresh} id.
 func retryKey(snapshot *inbox.Snapshot, s *submission, items []providers.Item, body []byte) string {
-	if !slices.ContainsFunc(items, func(item providers.Item) bool { return item.Fresh != "" }) {
+	if !slices.ContainsFunc(items, func(item providers.Item) bool { return item.FreshID != "" }) {
 		return ""
 	}
 
@@ -112,7 +112,7 @@ func retryKey(snapshot *inbox.Snapshot, s *submission, items []providers.Item, b
 		if s.source.TenantKey != "" && snapshot.Tenant != nil {
 			tenant = snapshot.Tenant(s.source, &s.messages[i])
 		}
-		id := strings.Replace(item.MessageID, item.Fresh, "", 1)
+		id := cmp.Or(item.FreshID, item.MessageID)
 		_, _ = fmt.Fprintf(hash, "%q %q %q %q %q ", id, item.MessageType, item.OrderingKey, item.QueryHash, tenant)
 	}
 	_, _ = fmt.Fprintf(hash, "%d %s", s.source.ID, body)

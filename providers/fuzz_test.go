@@ -213,6 +213,7 @@ func (mk *mock) steady(items []providers.Item) []providers.Item {
 		items[i].Scan = nil
 		if mk.random && strings.HasPrefix(items[i].MessageID, "raw:") {
 			items[i].MessageID = "" // after an unusable choice, the id is a hash that includes the suffix
+			items[i].FreshID = ""
 		}
 	}
 	return items
@@ -229,6 +230,7 @@ func (mk *mock) facts(items []providers.Item) []providers.Item {
 		item.Query, item.QueryHash = "", "" // most providers don't sign it, and Twilio's has the body's hash
 		if item.Derived {
 			item.MessageID = ""
+			item.FreshID = ""
 			item.Apart = ""
 		}
 		switch mk.source.Provider {
@@ -240,6 +242,7 @@ func (mk *mock) facts(items []providers.Item) []providers.Item {
 			item.EventTime = time.Time{}
 		case "cainiao": // signs logistics_interface
 			item.MessageID = ""
+			item.FreshID = ""
 			item.MessageType = ""
 			item.Derived = false
 		}

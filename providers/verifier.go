@@ -43,7 +43,7 @@ type Request struct {
 type Item struct {
 	MessageID   string // 1 to 512 bytes of UTF-8 without NUL, like the type and keys if they are set
 	Apart       string // the suffix of MessageID that starts with "~", if the provider's ids aren't unique
-	Fresh       string // the part of MessageID that {fresh} has made up, or ""
+	FreshID     string // the id with the text "{fresh}" in place of its random part; "" if it has none
 	MessageType string
 	BizKey      string // "" unless the source's settings list the type under biz_key
 	BizScope    string // the scope in which type and key are unique; "" means this source only
@@ -323,8 +323,8 @@ func (v *Verifier) item(c *requestState, as *identity, body []byte) (Item, Reaso
 		}
 		return Item{}, NoMessageID
 	}
-	if strings.Contains(item.MessageID, c.fresh) {
-		item.Fresh = c.fresh
+	if c.fresh != "" && strings.Contains(item.MessageID, c.fresh) {
+		item.FreshID = strings.Replace(item.MessageID, c.fresh, "{fresh}", 1)
 	}
 	if as.unhashed != nil {
 		remarks := c.remarks
