@@ -5,9 +5,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
-
-	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // A renewal changes only the time of a signature. So unlike Sign, it takes nothing on trust: each new signature
@@ -36,31 +35,38 @@ func (s *spec) isRenewable() bool {
 		slices.ContainsFunc(s.others, func(other otherSignature) bool { return other.hasRenewableTime() })
 }
 
-func (s *resigner) HasOldSignature(headers inbox.Headers, now time.Time) bool {
+func (s *resigner) HasOldSignature(sent http.Header, originalPrefix string, now time.Time) bool {
 	if !s.scheme.Renewable {
 		return false
 	}
 
 	due := now.Add(-s.scheme.renewalAge())
 	isOld := func(signer *resigner) bool {
-		signedAt, ok := signer.storedTime(headers)
+		signedAt, ok := signer.sentTime(sent, originalPrefix)
 		return ok && !signedAt.After(due)
 	}
 	return isOld(s) || slices.ContainsFunc(s.others, isOld)
 }
 
-// storedTime returns the signed time in stored headers, if they have one that can be renewed. It runs for each
+// signatureRequests has the requests of sentTime, which have only headers.
+var signatureRequests = sync.Pool{New: func() any { return &Request{Header: http.Header{}} }}
+
+// sentTime returns the signed time in an attempt's headers, if they have one that can be renewed. It runs for each
 // attempt, so it reads only the signature's headers, and verifies nothing.
-func (s *resigner) storedTime(headers inbox.Headers) (_ time.Time, ok bool) {
+func (s *resigner) sentTime(sent http.Header, originalPrefix string) (_ time.Time, ok bool) {
 	spec := &s.v.spec
 	if !spec.hasRenewableTime() {
 		return time.Time{}, false
 	}
 
-	r := &Request{Header: http.Header{}}
-	for name, value := range headers.All() {
-		if spec.signature.in.isHeader(name) || spec.timestamp.in.isHeader(name) {
-			r.Header.Add(name, value)
+	r := signatureRequests.Get().(*Request)
+	defer signatureRequests.Put(r)
+	defer clear(r.Header)
+	for sentName, values := range sent {
+		name, isOriginal := strings.CutPrefix(sentName, originalPrefix)
+		isNeeded := spec.signature.in.isHeader(name) || spec.timestamp.in.isHeader(name)
+		if isNeeded && (isOriginal || r.Header[name] == nil) {
+			r.Header[name] = values
 		}
 	}
 

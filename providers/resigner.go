@@ -4,8 +4,6 @@ import (
 	"errors"
 	"net/http"
 	"time"
-
-	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // ResignRequest is a webhook that gets a new signature. Its method is POST.
@@ -43,9 +41,10 @@ type Resigner interface {
 	// SchemeSharedSecret or SchemePlainSecret. For the latter, the signatures are the forms in which an app may repeat
 	// the secret. retry is the number of failed attempts, which selects the secret during a rotation.
 	Sign(r *ResignRequest, original OriginalRequest, retry int, now time.Time) (signatures []string, err error)
-	// HasOldSignature reports whether the stored headers have a signature that is due for Renew. That depends on the
-	// signed time and not on the arrival, because a provider's retry may have the signature of its first try.
-	HasOldSignature(headers inbox.Headers, now time.Time) bool
+	// HasOldSignature reports whether an attempt's headers have a signature that is due for Renew. That depends on the
+	// signed time and not on the arrival, because a provider's retry may have the signature of its first try. The
+	// provider's headers have originalPrefix if inboxd's own have taken their names.
+	HasOldSignature(sent http.Header, originalPrefix string, now time.Time) bool
 	// Renew gives the request's signatures the time now, and returns them. r is the request as it was received. Renew
 	// replaces only signatures that match one of the source's secrets, and uses the same secret. It gives r a new Header,
 	// and changes nothing else. If that isn't possible, or if no such signature has a time, it returns nil.

@@ -24,7 +24,7 @@ func (b *Builder) Renew(h *inbox.Handler, m *inbox.Message, header http.Header, 
 		return nil
 	}
 	signer, _ := b.signer(snapshot, source) // doctor reports a source whose secrets can't be used
-	if signer == nil || !signer.HasOldSignature(m.Headers, now) || !isFromProvider(m, header) {
+	if signer == nil || !signer.HasOldSignature(header, originalPrefix, now) || !isFromProvider(m, header) {
 		return nil
 	}
 

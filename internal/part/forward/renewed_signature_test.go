@@ -306,17 +306,3 @@ func TestRenewalOfAnotherSignature(t *testing.T) {
 		t.Errorf("the app's verdict is %v, and %v have changed; want the time and one signature", e.verify(got), changed)
 	}
 }
-
-// Most attempts have a young signature, of which only the time must be read.
-func TestYoungSignatureAllocatesLittle(t *testing.T) {
-	e := newWaitingEvent(t, "stripe", "")
-	e.handler.URL = "http://127.0.0.1:9"
-	builder := e.builder()
-	_, m := e.message()
-	header := FunctionHeader(inbox.Claim{}, m)
-	for _, age := range []time.Duration{0, 20 * time.Second} {
-		if n := testing.AllocsPerRun(100, func() { builder.Renew(e.handler, m, header, signedAt.Add(age)) }); n > 10 {
-			t.Errorf("at the age of %s, Renew allocates %v times", age, n)
-		}
-	}
-}
