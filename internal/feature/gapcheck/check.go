@@ -170,8 +170,9 @@ func (c *check) finish(ctx context.Context, cause error) error {
 		if counted {
 			r.Failing = isFailing(r, permanent) // it counts this failure itself
 			r.Failures++
-			r.Error = inbox.ValidText(c.Error)
-		} else if cause == nil {
+		}
+		r.Error = inbox.ValidText(c.Error)
+		if cause == nil {
 			c.succeeded(r, now)
 		}
 	})
@@ -189,10 +190,9 @@ func isFailing(r *inbox.GapRecord, permanent bool) bool {
 }
 
 func (c *check) succeeded(r *inbox.GapRecord, now time.Time) {
-	if !c.DryRun || c.Cause != inbox.GapByOperator {
+	r.Failing = false
+	if !c.DryRun || c.Cause != inbox.GapByOperator { // after an operator's dry run, the failed check is still retried
 		r.Failures = 0
-		r.Failing = false
-		r.Error = ""
 	}
 	if c.Cause == inbox.GapByRecheck {
 		rechecked(r, now)

@@ -97,6 +97,29 @@ func TestFailingChecks(t *testing.T) {
 	}
 }
 
+func TestStateFollowsAnOperatorsCheck(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "stripe")
+	w.backdate(24 * time.Hour)
+	w.ExpireKey()
+	w.lead()
+	refused := w.scheduled(1)
+
+	w.RestoreKey()
+	w.Fail(1000, http.StatusInternalServerError, "")
+	dryRun := inbox.GapCheck{Since: w.ago(time.Hour), DryRun: true}
+	failed := w.await(w.start(dryRun))
+	if g := w.state(); !g.Failing || g.Error != failed.Error || g.Error == refused.Error {
+		t.Errorf("after a check that ended with %q the state is %+v", failed.Error, g)
+	}
+
+	w.Fail(0, 0, "")
+	w.run(dryRun, counts{})
+	if g := w.state(); g.Failing || g.Error != "" || g.Failures != 1 {
+		t.Errorf("after a successful dry run the state is %+v, want only the retry of the first check", g)
+	}
+}
+
 // TestExpiredKeys: without the keys of old messages, those would seem missing and be delivered a second time.
 func TestExpiredKeys(t *testing.T) {
 	t.Parallel()
