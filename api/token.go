@@ -116,7 +116,9 @@ func (s *server) CreateToken(ctx context.Context, request CreateTokenRequestObje
 
 func scopeOf(in *NewToken) (inbox.Scope, error) {
 	chosen, err := inbox.NewScope(in.Sources, in.Handlers)
-	switch {
+	switch useless, isUseless := errors.AsType[*inbox.UselessGlobError](err); {
+	case isUseless:
+		err = invalid(useless.List, useless.Error())
 	case errors.Is(err, inbox.ErrSourcesNotChosen):
 		err = invalid("sources", "is required if the handlers are limited. Name the team's sources, or * for all")
 	case errors.Is(err, inbox.ErrHandlersNotChosen):

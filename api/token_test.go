@@ -44,6 +44,19 @@ func TestTokenOperations(t *testing.T) {
 	}
 	g.refused(t, api.ProblemNameTaken, "POST", "/api/v1/tokens", `{"name": "reader", "role": "read"}`)
 
+	for _, glob := range []string{"Pay-*", "pay.*", "pay, shop", "[A-Z]*", "-*", "shop~1", strings.Repeat("?", 64)} {
+		body := fmt.Sprintf(`{"name": "team", "role": "read", "sources": ["*"], "handlers": ["books", %q]}`, glob)
+		if got := fields(g.refused(t, api.ProblemInvalid, "POST", "/api/v1/tokens", body)); got != "handlers" {
+			t.Errorf("the glob %q is refused at %q, want handlers", glob, got)
+		}
+	}
+	longest := "*" + strings.Repeat("a", 63)
+	for _, glob := range []string{"*", "*-pay", "?_*", "[Pp]ay-*", "[^a-z]*", `pay\-*`, "**", longest} {
+		if _, err := inbox.NewScope([]string{glob}, []string{glob}); err != nil {
+			t.Errorf("the glob %q is refused: %v", glob, err)
+		}
+	}
+
 	list := g.must(t, 200, "GET", "/api/v1/tokens", "")
 	var names []string
 	for _, item := range into[api.TokenList](t, list).Items {

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -61,7 +63,50 @@ func NewScope(sources, handlers []string) (Scope, error) {
 	case handlers == nil && !s.AllSources():
 		return Scope{}, ErrHandlersNotChosen
 	}
+
+	if at := slices.IndexFunc(s.Sources, matchesNoName); at >= 0 {
+		return Scope{}, &UselessGlobError{List: "sources", Glob: s.Sources[at]}
+	}
+	if at := slices.IndexFunc(s.Handlers, matchesNoName); at >= 0 {
+		return Scope{}, &UselessGlobError{List: "handlers", Glob: s.Handlers[at]}
+	}
 	return s, nil
+}
+
+// UselessGlobError refuses a glob that can't match the name of any source or handler.
+type UselessGlobError struct {
+	List string // "sources" or "handlers"
+	Glob string
+}
+
+func (e *UselessGlobError) Error() string {
+	return fmt.Sprintf("%q can't match any name, because names have only lowercase letters, digits, - and _, "+
+		"and begin with a letter or digit", e.Glob)
+}
+
+// globTerm matches one term of a glob: a class, an escaped character, or any other character.
+var globTerm = regexp.MustCompile(`(?s)\[(?:\\.|[^\]\\])*\]|\\.|.`)
+
+// matchesNoName reports whether a well-formed glob can't match a valid name. It builds a name that the glob matches.
+func matchesNoName(glob string) bool {
+	const nameCharacters = "abcdefghijklmnopqrstuvwxyz0123456789-_" // a name can't begin with the last two
+	if _, err := path.Match(glob, ""); err != nil || glob == "" {
+		return false // Check reports it
+	}
+
+	var name []byte
+	for i, term := range globTerm.FindAllString(glob, -1) {
+		if term == "*" && i > 0 {
+			continue
+		}
+		at := strings.IndexFunc(nameCharacters, func(c rune) bool { return matchesAny([]string{term}, string(c)) })
+		if at < 0 {
+			return true
+		}
+		name = append(name, nameCharacters[at])
+	}
+	isLeadingStarEmpty := glob[0] == '*' && IsName(string(name[1:]))
+	return !IsName(string(name)) && !isLeadingStarEmpty
 }
 
 // Check returns an error if either list is empty, or contains an empty or malformed glob.

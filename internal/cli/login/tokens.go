@@ -47,6 +47,8 @@ func (cmd *tokensCreate) scope() (inbox.Scope, error) {
 		return scope, cli.UsageError{Err: fmt.Errorf("%w. Add --source GLOB, or --source '*' for all", err)}
 	case errors.Is(err, inbox.ErrHandlersNotChosen):
 		return scope, cli.UsageError{Err: fmt.Errorf("%w. Add --handler GLOB, or --handler '*' for all", err)}
+	case err != nil:
+		return scope, cli.UsageError{Err: err}
 	}
 	return scope, scope.Check()
 }
