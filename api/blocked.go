@@ -52,7 +52,7 @@ func parseLaneCursor(handler string, text *string) (after inbox.Lane, err error)
 	after.OrderingKey = key
 	if after.SourceID, err = strconv.ParseInt(source, 10, 64); err != nil ||
 		key == "" || !utf8.ValidString(key) || strings.Contains(key, "\x00") {
-		return after, badCursor("isn't a valid cursor; use the next value of the previous page")
+		return after, badCursor(unknownCursor)
 	}
 	return after, nil
 }

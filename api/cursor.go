@@ -39,7 +39,7 @@ func parseCursor(list string, f inbox.Filter, text *string) (position inbox.Deli
 	_, err = fmt.Sscanf(rest, "%d.%d", &position.Message, &position.Handler)
 	if err != nil || position.String() != rest ||
 		position.Message <= 0 || position.Message == math.MaxInt64 || position.Handler < 0 {
-		return inbox.DeliveryID{}, badCursor("isn't a valid cursor; use the next value of the previous page")
+		return inbox.DeliveryID{}, badCursor(unknownCursor)
 	}
 	return position, nil
 }
@@ -54,7 +54,7 @@ func parseNumberCursor(list string, filter any, text *string) (after int64, err 
 		return 0, err
 	}
 	if after, err = messageNumber(position); err != nil {
-		return 0, badCursor("isn't a valid cursor; use the next value of the previous page")
+		return 0, badCursor(unknownCursor)
 	}
 	return after, nil
 }
@@ -92,11 +92,11 @@ func encodeCursor(list string, filter any, position string) *string {
 func decodeCursor(list string, filter any, text string) (position string, err error) {
 	plain, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil {
-		return "", badCursor("isn't a valid cursor; use the next value of the previous page")
+		return "", badCursor(unknownCursor)
 	}
 	checksum, position, ok := strings.Cut(string(plain), " ")
 	if !ok {
-		return "", badCursor("isn't a valid cursor; use the next value of the previous page")
+		return "", badCursor(unknownCursor)
 	}
 	if checksum != cursorChecksum(list, filter) {
 		return "", badCursor("is a foreign cursor: it belongs to another list or to other filters; repeat the filters " +
@@ -104,6 +104,8 @@ func decodeCursor(list string, filter any, text string) (position string, err er
 	}
 	return position, nil
 }
+
+const unknownCursor = "isn't one that this list has returned; start again at its first page"
 
 func badCursor(detail string) error {
 	return &apiError{kind: ProblemBadRequest, fields: []FieldError{{Field: "cursor", Detail: detail}}}
@@ -136,7 +138,7 @@ func parseLedgerCursor(list string, f inbox.LedgerFilter, text *string) (positio
 	position.FinishedAt = time.UnixMicro(micro).UTC()
 	if err != nil || ledgerPosition(position) != rest || micro <= 0 ||
 		position.FinishedAt.Year() > 9999 || position.Message <= 0 {
-		return inbox.LedgerPosition{}, badCursor("isn't a valid cursor; use the next value of the previous page")
+		return inbox.LedgerPosition{}, badCursor(unknownCursor)
 	}
 	return position, nil
 }

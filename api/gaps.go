@@ -103,7 +103,7 @@ func parseGapCursor(source string, text *string) (after inbox.GapEvent, err erro
 	at, id, _ := strings.Cut(position, " ")
 	after.MessageID = id
 	if after.Time, err = time.Parse(time.RFC3339Nano, at); err != nil || inbox.ValidText(id) != id {
-		return after, badCursor("isn't a valid cursor; use the next value of the previous page")
+		return after, badCursor(unknownCursor)
 	}
 	return after, nil
 }

@@ -181,12 +181,12 @@ func toAPIError(err error) *apiError {
 // parameterFormat describes the expected format of a query parameter, for an error message.
 func parameterFormat(name string) string {
 	switch name {
-	case "limit":
+	case "limit", "response_status", "last_response_status", "top", "minutes":
 		return "must be a single whole number"
-	case "from", "to", "since":
+	case "from", "to", "since", "delivered_from", "delivered_to":
 		return "must be a single RFC 3339 time, such as 2026-01-31T15:04:05Z"
 	}
-	return "must be given once"
+	return "must be given once, with a value of its type"
 }
 
 // jsonKind describes a Go type in JSON terms, for an error message.
