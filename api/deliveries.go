@@ -73,7 +73,7 @@ func (s *server) GetDelivery(ctx context.Context, request GetDeliveryRequestObje
 		}
 	}
 	if hasFailed(d.Status) {
-		risks, err := s.risksOf(ctx, []inbox.DeliveryState{d.DeliveryState}, true)
+		risks, err := s.risksOf(ctx, nil, []inbox.DeliveryState{d.DeliveryState}, true)
 		if err != nil {
 			return nil, err
 		}
@@ -186,6 +186,7 @@ func showDelivery(d inbox.DeliveryState) Delivery {
 		LeaseUntil: someTime(d.LeaseUntil), Owner: some(d.Owner), ReplayNo: d.ReplayNo, LastError: some(d.LastError),
 		LastErrorClass: some(string(d.LastClass)), LastResponseStatus: some(d.LastResponseStatus),
 		FinishedAt: someTime(d.FinishedAt), ResponseStatus: some(d.ResponseStatus), Duration: someDuration(d.Duration),
-		SupersededBy: someMessage(d.SupersededBy),
+		SupersededBy:   someMessage(d.SupersededBy),
+		DeletedHandler: referenceIf(d.HandlerDeleted, d.Handler, d.DeliveryID.Handler),
 	}
 }

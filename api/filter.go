@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/audience"
 )
 
 // defaultLimit is the default number of items per page.
@@ -24,9 +25,18 @@ func idNamed(
 	}
 	id, err := find(ctx, *name)
 	if errors.Is(err, inbox.ErrNotFound) || (err == nil && !inReach(id)) {
-		return 0, invalid(field, fmt.Sprintf("no %s has the name %q", field, *name))
+		return 0, invalid(field, audience.Choose(ctx,
+			fmt.Sprintf("%q doesn't exist", *name), fmt.Sprintf("no %s has the name %q", field, *name)))
 	}
 	return id, err
+}
+
+// referenceIf returns the reference of a source or handler that was deleted, and nil for another one.
+func referenceIf(isDeleted bool, name string, id int64) *string {
+	if !isDeleted {
+		return nil
+	}
+	return new(inbox.Reference(name, id))
 }
 
 func checkTimeRange(from, to time.Time) error {

@@ -158,6 +158,16 @@ func newGatewayWithSheets(t *testing.T, folder string) *gateway {
 		Examine: func(ctx context.Context, within *inbox.Reach) []inbox.Finding {
 			return doctor.Examine(ctx, db, nil, within)
 		},
+		HandlerHealth: func(ctx context.Context, handlers []*inbox.Handler, within *inbox.Reach) ([]inbox.Assessment, error) {
+			if within == nil { // only a team's lists depend on health
+				return nil, nil
+			}
+			vitals, err := db.Vitals(ctx, within)
+			if err != nil {
+				return nil, err
+			}
+			return (&doctor.Judge{Handlers: handlers, Vitals: vitals}).Assess(within), nil
+		},
 		// The system tests cover real verification.
 		Recheck: func(
 			ctx context.Context, _ inbox.Actor, f inbox.QuarantineFilter, after int64, limit int, _ bool,

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"slices"
 	"strconv"
 
 	"github.com/inboxd/inboxd/internal/feature/health"
@@ -33,6 +34,9 @@ func (s *server) ListIncidents(
 	if f.Before, err = parseNumberCursor("incidents", cursorFilter, p.Cursor); err != nil {
 		return nil, err
 	}
+	if f.Troubled, err = s.troubledHandlers(ctx); err != nil {
+		return nil, err
+	}
 	found, err := s.cfg.Incidents(ctx, f)
 	if err != nil {
 		return nil, err
@@ -47,10 +51,32 @@ func (s *server) ListIncidents(
 	return list, nil
 }
 
+// troubledHandlers returns the handlers that have trouble with the deliveries of a team's sources. It returns nil for a
+// token that sees all sources.
+func (s *server) troubledHandlers(ctx context.Context) (troubled []int64, _ error) {
+	reach := within(ctx)
+	if reach == nil || reach.Sources == nil {
+		return nil, nil
+	}
+	handlers, err := s.cfg.Store.Handlers(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	handlers = slices.DeleteFunc(handlers, func(h *inbox.Handler) bool { return !reach.Handler(h.ID) })
+	for i, shown := range s.handlersWithHealth(ctx, handlers...) {
+		if state := shown.Health.State; state != HealthIdle && state != HealthHealthy {
+			troubled = append(troubled, handlers[i].ID)
+		}
+	}
+	return troubled, nil
+}
+
 func showIncident(i *health.Incident, within *inbox.Reach) Incident {
 	shown := Incident{
 		ID: strconv.FormatInt(i.ID, 10), Severity: string(i.Severity), Kind: i.Kind, Summary: i.Summary,
 		Affected: &i.Affected, BeganAt: i.BeganAt.UTC(), OpenedAt: i.OpenedAt.UTC(), ClosedAt: someTime(i.ClosedAt),
+		Deleted: some(i.Deleted),
 	}
 	if i.Left != nil {
 		shown.NeedsAction = new(i.NeedsAction())

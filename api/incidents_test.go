@@ -68,6 +68,35 @@ func TestListIncidents(t *testing.T) {
 	mine.must(t, 422, "GET", "/api/v1/incidents?handler=foreign-vault", "")
 }
 
+func TestTeamSeesOnlyItsOwnTroubleAtASharedHandler(t *testing.T) {
+	t.Parallel()
+	g, mine := twoTenants(t)
+	g.addIncidents(t)
+	g.must(t, 200, "PATCH", "/api/v1/handlers/books", `{"sources": ["shop", "foreign-bank"]}`)
+	if list := mine.must(t, 200, "GET", "/api/v1/handlers", ""); strings.Contains(list.text, "foreign") {
+		t.Errorf("the team sees another team's source: %s", list.text)
+	}
+
+	expect := func(want string) {
+		t.Helper()
+		var got []string
+		for _, i := range into[api.IncidentList](t, mine.must(t, 200, "GET", "/api/v1/incidents", "")).Items {
+			got = append(got, describeIncident(i))
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("the incidents are %q, want %q", got, want)
+		}
+	}
+	expect("3 source shop, 2 handler books withheld") // m1 is parked
+
+	// Now only the other team's delivery is parked.
+	g.must(t, 200, "POST", "/api/v1/messages/"+g.numbers(t)["m1"]+"/replay", `{"failed": true, "handlers": ["books"]}`)
+	g.run(t, "books", inbox.VerdictDone)
+	g.storeAt(t, "foreign-bank", "foreign-4")
+	g.run(t, "books", inbox.VerdictPermanent)
+	expect("3 source shop")
+}
+
 func describeIncident(i api.Incident) string {
 	text := i.ID
 	if i.Source != nil {

@@ -191,12 +191,14 @@ func showMessage(m *inbox.MessageState) Message {
 	}
 	message.DuplicateOf = someMessage(m.DupOf)
 	message.Test = m.Test
+	message.DeletedSource = referenceIf(m.SourceDeleted, m.Source, m.SourceID)
 	message.ErasedAt = someTime(m.ErasedAt)
 	at := make([]HandlerStatus, len(m.Deliveries))
 	for i, d := range m.Deliveries {
 		at[i] = HandlerStatus{
 			Handler: d.Handler, Status: DeliveryStatus(d.Status),
 			ResponseStatus: cmp.Or(d.LastResponseStatus, d.ResponseStatus),
+			DeletedHandler: referenceIf(d.HandlerDeleted, d.Handler, d.DeliveryID.Handler),
 		}
 	}
 	message.Deliveries = &at

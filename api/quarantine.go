@@ -53,6 +53,8 @@ func (s *server) ListQuarantine(
 	return list, nil
 }
 
+const deletedSourceAdvice = "the source was deleted, so these requests can still be read, but never accepted"
+
 // ListRefusalReasons handles GET /quarantine/reasons.
 func (s *server) ListRefusalReasons(
 	ctx context.Context, request ListRefusalReasonsRequestObject,
@@ -71,10 +73,15 @@ func (s *server) ListRefusalReasons(
 	}
 	list := ListRefusalReasons200JSONResponse{Items: make([]RefusalReason, len(reasons))}
 	for i, r := range reasons {
+		isDeleted := !slices.ContainsFunc(sources, func(source *inbox.Source) bool { return source.ID == r.SourceID })
+		advice := deletedSourceAdvice
+		if !isDeleted {
+			advice = s.refusalAdvice(r.Source, r.RefusedFor, sources...)
+		}
 		list.Items[i] = RefusalReason{
 			Source: r.Source, RefusedFor: r.RefusedFor, Held: r.Held, Count: showCount(r.Count), Oldest: r.Oldest.UTC(),
 			Newest: r.Newest.UTC(), Latest: inbox.FormatMessage(r.Latest),
-			Advice: s.refusalAdvice(r.Source, r.RefusedFor, sources...),
+			Reference: inbox.Reference(r.Source, r.SourceID), SourceDeleted: some(isDeleted), Advice: advice,
 		}
 	}
 	return list, nil
@@ -256,7 +263,8 @@ func showQuarantined(q *inbox.Quarantined) Quarantined {
 	shown := Quarantined{
 		ID: inbox.FormatMessage(q.ID), Source: q.Source, ReceivedAt: q.ReceivedAt.UTC(), RefusedFor: q.RefusedFor,
 		Client: q.Client, Method: q.Method, BodySize: q.BodySize, Held: q.Held,
-		Detail: some(strings.Join(q.Headers.Remarks(), "; ")),
+		Detail:        some(strings.Join(q.Headers.Remarks(), "; ")),
+		DeletedSource: referenceIf(q.SourceDeleted, q.Source, q.SourceID),
 	}
 	if len(q.Differences) > 0 {
 		from := make([]string, len(q.Differences))

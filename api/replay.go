@@ -45,7 +45,7 @@ func (s *server) ReplayMessage(
 	if err != nil {
 		return nil, orNotFound(err, "message", request.ID)
 	}
-	risks, err := s.risksOf(ctx, queued, failed)
+	risks, err := s.risksOf(ctx, r.message, queued, failed)
 	if err != nil && r.dryRun { // a real replay has happened, and must not look failed
 		return nil, err
 	}
@@ -56,6 +56,7 @@ func (s *server) ReplayMessage(
 	}))
 	replayed := ReplayMessage200JSONResponse{Deliveries: showDeliveries(queued), FailedHandlers: leftOut}
 	replayed.MayOverwrite = risks.MayOverwrite
+	replayed.Unsigned = risks.Unsigned
 	replayed.MayRepeat = showMayRepeat(risks)
 	if len(leftOut) > 0 {
 		replayed.Hint = new(replayFailedCall(id, leftOut))
@@ -80,7 +81,7 @@ func (r messageReplay) checkUnreplayed(seen map[string]int) error {
 	}
 	for _, d := range deliveriesTo(r.message.Deliveries, r.handlers) {
 		replayNo, isSeen := seen[d.Handler]
-		isToHandler := d.DeliveryID.Handler != 0 // an unrouted message has an outcome without one
+		isToHandler := d.DeliveryID.Handler != 0 && !d.HandlerDeleted // an unrouted message has an outcome without one
 		if isToHandler && (!isSeen || d.ReplayNo > replayNo) {
 			return conflict("The message has been replayed to %s meanwhile, so it wasn't sent again.", d.Handler)
 		}

@@ -8,8 +8,11 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// risksOf returns the risks of sending deliveries of one message again. With failed, they are retried.
-func (s *server) risksOf(ctx context.Context, deliveries []inbox.DeliveryState, failed bool) (inbox.Risks, error) {
+// risksOf returns the risks of sending deliveries of one message again. With failed, they are retried, and m
+// may be nil.
+func (s *server) risksOf(
+	ctx context.Context, m *inbox.MessageState, deliveries []inbox.DeliveryState, failed bool,
+) (inbox.Risks, error) {
 	if len(deliveries) == 0 {
 		return inbox.Risks{}, nil
 	}
@@ -21,7 +24,13 @@ func (s *server) risksOf(ctx context.Context, deliveries []inbox.DeliveryState, 
 		return len(deliveriesTo(deliveries, []int64{h.ID})) == 0
 	})
 	if !failed {
-		return risks.OfReplay(handlers), nil
+		found := risks.OfReplay(handlers)
+		for _, h := range handlers {
+			if risks.IsUnsigned(h, m) {
+				found.Unsigned = append(found.Unsigned, h.Name)
+			}
+		}
+		return found, nil
 	}
 
 	var ids []inbox.DeliveryID

@@ -48,7 +48,8 @@ func (s *server) GetStats(ctx context.Context, request GetStatsRequestObject) (G
 	}
 	for i, h := range stats.Handlers {
 		answer.Handlers[i] = HandlerStats{
-			Handler: h.Handler, Paused: h.Paused, Deleted: h.Deleted, Backlog: showBacklog(h.Backlog),
+			Handler: h.Handler, Reference: inbox.Reference(h.Handler, h.HandlerID),
+			Paused: h.Paused, Deleted: h.Deleted, Backlog: showBacklog(h.Backlog),
 			OldestDue: someTime(h.OldestDue), OldestParked: someTime(h.OldestParked),
 			Breaker: showBreaker(h.OpenBreaker), Slots: showSlots(rises[h.HandlerID]),
 			Done: showRate(h.Done), Discarded: showRate(h.Discarded), Failed: showRate(h.Failed),

@@ -44,7 +44,7 @@ func TestStartOver(t *testing.T) {
 	t.Parallel()
 	_, i := connected(t, "http://"+rig.FreeAddresses(t, 1)[0])
 	postEvents(t, i, appSecret, http.StatusOK, "a", "a", "a", "a", "a")
-	const replay = "replay --handler stripe --status DISCARDED --to-handler "
+	const replay = "replay --handler stripe~1 --status DISCARDED --to-handler "
 	i.Expect(t, 0, "handlers delete stripe --discard-unfinished",
 		"discarded: 5.", "don't delete their source", "inboxd "+replay+"NEW\n")
 	app := rig.NewDownstream(t, nil)

@@ -70,7 +70,7 @@ func TestReplayRightAfterDeletion(t *testing.T) {
 			i.Post(t, "a", "b", "c")
 			rig.Eventually(t, "the app has the requests", func() bool { return len(arrived) == 3 })
 
-			i.Expect(t, 0, "handlers delete books", "inboxd replay --handler books --status DISCARDED --to-handler NEW")
+			i.Expect(t, 0, "handlers delete books", "inboxd replay --handler books~1 --status DISCARDED --to-handler NEW")
 			app := rig.NewDownstream(t, nil)
 			rig.RegisterHandler(t, i, successor, app.URL, nil)
 			planned := i.Command(t, 0, strings.Fields(replay+" --dry-run --json")...)
@@ -128,7 +128,7 @@ func TestRenameWithBacklogIsRolledBack(t *testing.T) {
 	i.Expect(t, rig.ExitNotFound, "handlers get ledger")
 	applyText(t, i, rig.ExitUsage, renamed, "--discard-unfinished", "only with --prune")
 
-	const replay = "replay --handler books --status DISCARDED --to-handler "
+	const replay = "replay --handler books~1 --status DISCARDED --to-handler "
 	applyText(t, i, 0, renamed, "--prune --discard-unfinished", "3 unfinished deliveries discarded", replay+"NEW")
 	i.Expect(t, 0, replay+"ledger")
 	rig.Eventually(t, "the new handler gets them", func() bool { return app.Distinct() == 3 })

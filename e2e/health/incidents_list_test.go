@@ -50,13 +50,15 @@ SELECT 0, id, name, 'warning', 'deliveries_discarded', '', 3, now(), now(), now(
        jsonb_build_array(jsonb_build_object('Kind', 'deliveries_discarded', 'HandlerID', id, 'Name', name))
 FROM handler WHERE name = 'books'`)
 
-	const list = "incidents list --closed --handler books"
+	const list = "incidents list --closed --handler books~1"
 	i.Expect(t, 0, list, "(action needed)")
 	i.Expect(t, 0, list+" --json", `"needs_action": true`, "3 deliveries were discarded")
 
-	const replay = "replay --handler books --status DISCARDED --to-handler ledger --wait"
+	// The successor takes the name.
+	const replay = "replay --handler books~1 --status DISCARDED --to-handler books --wait"
 	url, _ := rig.Answers(t, func(string) int { return http.StatusOK })
-	rig.RegisterHandler(t, i, "ledger", url, nil)
+	rig.RegisterHandler(t, i, "books", url, nil)
+	i.Expect(t, 0, list+" --json", `"deleted": "books~1"`, "inboxd replay --handler books~1 --status DISCARDED")
 	i.Expect(t, 0, replay+" --message-id a")
 	i.Expect(t, 0, list+" --json", `"needs_action": true`, "2 of them haven't been replayed")
 

@@ -96,6 +96,9 @@ func (g *Gateway) listIncidents(ctx context.Context, f health.IncidentFilter) ([
 	if err != nil {
 		return nil, err
 	}
+	for i := range incidents {
+		incidents[i].Deleted = incidents[i].DeletedIn(g.snapshots.Current())
+	}
 
 	ctx, cancel := context.WithTimeout(ctx, reviewTimeout)
 	defer cancel()

@@ -153,30 +153,32 @@ type MessageState struct {
 	Deliveries []DeliveryState
 	Test       bool // the request had TestUserAgent
 
-	ErasedAt time.Time // zero unless the message was erased
+	SourceDeleted bool
+	ErasedAt      time.Time // zero unless the message was erased
 }
 
 // DeliveryState is a finished or unfinished delivery, with the fields that identify its message.
 type DeliveryState struct {
 	DeliveryID
-	SourceID      int64
-	Handler       string // the handler's name; DeliveryID.Handler is its id
-	Source        string
-	MessageID     string
-	MessageType   string
-	BizKey        string
-	OrderingKey   string
-	ReceivedAt    time.Time
-	Status        Status
-	RetryCount    int
-	MaxRetryCount int
-	NextRetryTime time.Time // zero if no attempt is scheduled
-	ClaimSeq      int64
-	ClaimedAt     time.Time
-	LeaseUntil    time.Time
-	Owner         string
-	ReplayNo      int
-	LastError     string
+	SourceID       int64
+	Handler        string // the handler's name; DeliveryID.Handler is its id
+	HandlerDeleted bool   // set only among a MessageState's deliveries
+	Source         string
+	MessageID      string
+	MessageType    string
+	BizKey         string
+	OrderingKey    string
+	ReceivedAt     time.Time
+	Status         Status
+	RetryCount     int
+	MaxRetryCount  int
+	NextRetryTime  time.Time // zero if no attempt is scheduled
+	ClaimSeq       int64
+	ClaimedAt      time.Time
+	LeaseUntil     time.Time
+	Owner          string
+	ReplayNo       int
+	LastError      string
 
 	// Set only for a FAILED or MANUAL_REQUIRED delivery.
 	LastClass          Class

@@ -76,7 +76,9 @@ type Notice struct {
 	// says what.
 	NeedsAction bool `json:"needs_action,omitempty"`
 
-	// Discarded is the number of deliveries that were discarded because the incident's handler was deleted. It is 0 if
-	// Handler now names another handler.
+	// Discarded is the number of deliveries that were discarded because the incident's handler was deleted.
 	Discarded int64 `json:"discarded,omitempty"`
+
+	// Deleted is the Reference of the incident's source or handler, if that was deleted.
+	Deleted string `json:"deleted,omitempty"`
 }

@@ -20,6 +20,8 @@ type Quarantined struct {
 	Body       []byte  // set only when a single request is read
 	BodySize   int
 
+	SourceDeleted bool // set when the request is read
+
 	// Differences lists the request's messages whose ids already exist, if RefusedFor is DifferentBody. In lists, only
 	// From is set.
 	Differences []Difference
@@ -81,6 +83,7 @@ type Verification struct {
 
 // RefusalReason counts the quarantined requests of one source that have the same reason.
 type RefusalReason struct {
+	SourceID       int64
 	Source         string
 	RefusedFor     string
 	Held           bool

@@ -4,6 +4,7 @@ package inbox
 type Risks struct {
 	MayOverwrite []string                 // they keep order, and may get an old event after a newer one
 	MayRepeat    map[string][]RepeatCause // they may have done the work of a delivery that has failed
+	Unsigned     []string                 // they sign as the provider, which a replay of some messages can't do
 }
 
 // RepeatCause is a reason to think that a handler has done the work of a delivery that has failed.

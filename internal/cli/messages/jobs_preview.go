@@ -42,6 +42,7 @@ func previewJob(ctx context.Context, c *cli.IO, f *cli.RemoteFlags, api *client.
 	writeSearched(c.Err, plan.Searched)
 	HintLate(c, plan.Late)
 	HintOrder(c, plan.MayOverwrite)
+	hintUnsigned(c, plan.Unsigned)
 	explainEmptySelection(c, job, plan)
 	explainWithheld(c, job, plan.Withheld)
 	hintLeftOut(c, job, plan.FailedHandlers)

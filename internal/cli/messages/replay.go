@@ -91,6 +91,7 @@ func (cmd *ReplayCommand) Run(ctx context.Context, c *cli.IO) error {
 		return err
 	}
 	HintOrder(c, found.MayOverwrite)
+	hintUnsigned(c, found.Unsigned)
 	defer hintFailedHandlers(c, found.FailedHandlers, found.Deliveries)
 	if cmd.Wait {
 		found.Deliveries, err = cmd.awaitDeliveries(ctx, c, api, found.Deliveries)

@@ -17,6 +17,14 @@ func HintOrder(c *cli.IO, mayOverwrite []string) {
 	}
 }
 
+// hintUnsigned warns of the handlers for which a replay can't be signed as the provider.
+func hintUnsigned(c *cli.IO, handlers []string) {
+	for _, name := range handlers {
+		fmt.Fprintf(c.Err, "The handler %s gets no new signature and no password of the provider for a message whose "+
+			"source was deleted or isn't one of its own. Its app may refuse that message.\n", cli.Untrusted(name))
+	}
+}
+
 const mayRepeatWork = " The app may have done their work, so a retry may repeat it."
 
 var repeatCaveats = map[client.RepeatCause]string{

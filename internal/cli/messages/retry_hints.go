@@ -10,7 +10,6 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/core/filters"
 	"github.com/inboxd/inboxd/internal/feature/quarantine"
-	"github.com/inboxd/inboxd/internal/lib/tally"
 )
 
 const retryCommand = "inboxd replay --failed"
@@ -49,14 +48,15 @@ func explainEmptySelection(c *cli.IO, job client.NewJob, plan client.JobPlan) {
 	}
 }
 
-// hintNamesake is for the advised replay of a deleted handler's deliveries, after a new handler has taken its name.
+// hintNamesake is for a replay that names a deleted handler, after a new handler has taken its name.
 func hintNamesake(c *cli.IO, job client.NewJob) {
 	f := job.Filter
 	if f.Status == nil || f.Handler == nil || job.ToHandler == nil {
 		return
 	}
 	if *f.Status == client.JobFilterStatusDISCARDED && *f.Handler == *job.ToHandler {
-		fmt.Fprintln(c.Err, "For those of a deleted handler with the same name:", tally.ReplayDiscards(*f.Handler, true))
+		fmt.Fprintln(c.Err, "For those of a deleted handler with the same name:",
+			"inboxd replay --missed --status DISCARDED --to-handler", *f.Handler)
 	}
 }
 

@@ -281,15 +281,18 @@ type handlersDelete struct {
 }
 
 func (cmd *handlersDelete) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
-	stats, _ := client.Read[client.Stats](api.GetStats(ctx, nil)) // without a count, the advice is printed anyway
+	only := &client.GetStatsParams{OnlyHandler: &cmd.Name}
+	stats, _ := client.Read[client.Stats](api.GetStats(ctx, only)) // without a count, the advice is printed anyway
 	discard := client.DiscardUnfinished(cmd.DiscardUnfinished)
 	if _, err := client.Read[struct{}](api.DeleteHandler(ctx, cmd.Name, discard)); err != nil {
 		return err
 	}
 
 	discarded := "Any unfinished deliveries are discarded."
-	at := slices.IndexFunc(stats.Handlers, func(h client.HandlerStats) bool { return h.Handler == cmd.Name })
+	reference := cmd.Name
+	at := slices.IndexFunc(stats.Handlers, func(h client.HandlerStats) bool { return !h.Deleted })
 	if at >= 0 {
+		reference = cmp.Or(stats.Handlers[at].Reference, reference)
 		unfinished := status.BacklogSum(stats.Handlers[at].Backlog)
 		switch {
 		case unfinished.Count == 0:
@@ -301,8 +304,7 @@ func (cmd *handlersDelete) Run(ctx context.Context, c *cli.IO, api *client.Clien
 		}
 	}
 	fmt.Fprintf(c.Err, "%s Their messages are kept for at least a week. To send them to a new handler, don't delete "+
-		"their source, and run:\n    %s\nIf the new handler has the same name:\n    %s\n",
-		discarded, tally.ReplayDiscards(cmd.Name, false), tally.ReplayDiscards(cmd.Name, true))
+		"their source, and run:\n    %s\n", discarded, tally.ReplayDiscards(reference))
 	return nil
 }
 

@@ -139,7 +139,8 @@ func (db *DB) Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.Deliver
 // readDeliveries reads the messages' unfinished deliveries and their latest outcomes. Without the range of the ids,
 // the planner expects all of them in each partition, and each page of a list would scan whole partitions.
 const readDeliveries = `
-SELECT d.*, coalesce((SELECT name FROM handler AS h WHERE h.id = d.handler_id), '')
+SELECT d.*, coalesce((SELECT name FROM handler AS h WHERE h.id = d.handler_id), ''),
+       coalesce((SELECT deleted_at IS NOT NULL FROM handler AS h WHERE h.id = d.handler_id), false)
 FROM (
     SELECT id, coalesce(handler_id, 0) AS handler_id, shown, retry_count, max_retry_count,
            CASE WHEN status IN ('PENDING', 'FAILED') THEN next_retry_time
@@ -226,7 +227,7 @@ func scanDelivery(row pgx.CollectableRow) (inbox.DeliveryState, error) {
 	)
 	err := row.Scan(&d.Message, &d.DeliveryID.Handler, &status, &d.RetryCount, &d.MaxRetryCount, &nextRetry, &d.ClaimSeq,
 		&claimedAt, &leaseUntil, &d.Owner, &d.ReplayNo, &d.OrderingKey, &d.LastError, &finished, &d.ResponseStatus,
-		&duration, &d.DupOf, &d.SupersededBy, &d.LastClass, &d.LastResponseStatus, &d.Handler)
+		&duration, &d.DupOf, &d.SupersededBy, &d.LastClass, &d.LastResponseStatus, &d.Handler, &d.HandlerDeleted)
 	d.Status = inbox.Status(status)
 	d.OrderingKey = pg.WithoutTenant(d.OrderingKey)
 	d.NextRetryTime = pg.OrZero(nextRetry)

@@ -293,6 +293,7 @@ const messageColumns = `
 SELECT id, received_at, source_id, message_id, message_type, event_time, coalesce(biz_key, ''),
        coalesce(ordering_key, ''), coalesce(tenant, ''), content_type, octet_length(body),
        coalesce((SELECT name FROM source AS s WHERE s.id = m.source_id), ''),
+       coalesce((SELECT isfinite(deleted_at) FROM source AS s WHERE s.id = m.source_id), false),
        CASE WHEN octet_length(headers) > 2000 THEN false
             ELSE ` + pg.IsTest + ` END,
        CASE WHEN octet_length(body) = 0 THEN (SELECT erased_at FROM erased_message AS e WHERE e.id = m.id) END`
@@ -330,7 +331,7 @@ func scanMessageState(row pgx.CollectableRow) (*inbox.MessageState, error) {
 		eventTime, erasedAt *time.Time
 	)
 	err := row.Scan(&m.ID, &m.ReceivedAt, &m.SourceID, &m.MessageID, &m.MessageType, &eventTime, &m.BizKey,
-		&m.OrderingKey, &m.Tenant, &m.ContentType, &m.BodySize, &m.Source, &m.Test, &erasedAt)
+		&m.OrderingKey, &m.Tenant, &m.ContentType, &m.BodySize, &m.Source, &m.SourceDeleted, &m.Test, &erasedAt)
 	m.EventTime = pg.OrZero(eventTime)
 	m.ErasedAt = pg.OrZero(erasedAt)
 	return &m, err

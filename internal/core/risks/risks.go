@@ -28,6 +28,12 @@ func OfReplay(handlers []*inbox.Handler) (r inbox.Risks) {
 	return r
 }
 
+// IsUnsigned reports whether a replay of the message reaches the handler without the signature or password that its
+// as_provider adds. Only the secrets of the handler's own sources are used, and a deleted source has none.
+func IsUnsigned(h *inbox.Handler, m *inbox.MessageState) bool {
+	return h.AsProvider && (m.SourceDeleted || !h.SubscribesTo(m.Source))
+}
+
 // OfUncheckedRetry assumes the worst of a retry at these handlers.
 func OfUncheckedRetry(handlers []*inbox.Handler) inbox.Risks {
 	r := OfReplay(handlers)

@@ -12,6 +12,8 @@ import (
 func RefusalAdvice(catalog *providers.Catalog, source *inbox.Source, reason string) (advice string, commands []string) {
 	switch {
 	case catalog == nil || source == nil:
+	case reason == inbox.SourceDisabled && source.Enabled:
+		advice = "the source was disabled, and is enabled now: verify these requests again"
 	case reason == "requirement_failed":
 		advice = ConfigMistake(catalog, source)
 	case reason == "signature_mismatch", reason == "unknown_key":

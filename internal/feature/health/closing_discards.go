@@ -39,13 +39,8 @@ func (a *Aftermath) discardOf(handler int64) *tally.Discard {
 	return &a.Latest.Discards[at]
 }
 
-// isNameTaken reports whether another handler has the name of the deleted one.
-func (a *Aftermath) isNameTaken(d *tally.Discard) bool {
-	return slices.ContainsFunc(a.Snapshot.Handlers, func(h *inbox.Handler) bool { return h.Name == d.Handler })
-}
-
-func (a *Aftermath) replayCommands(d *tally.Discard) []string {
-	return []string{tally.ReplayDiscards(d.Handler, a.isNameTaken(d)) + " --dry-run"}
+func replayCommands(d *tally.Discard) []string {
+	return []string{tally.ReplayDiscards(inbox.Reference(d.Handler, d.HandlerID)) + " --dry-run"}
 }
 
 // maxUnreplayed ends the count early if a large backlog is still waiting.
@@ -57,10 +52,8 @@ func (a *Aftermath) unreplayed(ctx context.Context, d *tally.Discard) []tally.Le
 		return nil
 	}
 	l := tally.Leftover{
-		Kind: "deliveries_discarded", HandlerID: d.HandlerID, Text: discardText(*d), Commands: a.replayCommands(d),
-	}
-	if !a.isNameTaken(d) {
-		l.Name = d.Handler
+		Kind: "deliveries_discarded", HandlerID: d.HandlerID, Name: d.Handler,
+		Text: discardText(*d), Commands: replayCommands(d),
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
@@ -76,16 +69,20 @@ func (a *Aftermath) unreplayed(ctx context.Context, d *tally.Discard) []tally.Le
 	return []tally.Leftover{l}
 }
 
-// countUnreplayed finds the discards by their time, because outcome has no index by handler. Only a replay has a
-// replay_no above 0, so a handler that subscribed beside the deleted one doesn't count.
+// countUnreplayed finds the discards by their time, because outcome has no index by handler. A discard is made up for
+// when a replay brings its message to a handler that didn't have it. A handler that subscribed beside the deleted one
+// has a run with replay_no 0, so a replay to that handler only repeats its own delivery.
 const countUnreplayed = `
 SELECT count(*) FROM (
     SELECT FROM outcome AS o
     WHERE finished_at BETWEEN @first AND @last AND handler_id = @handler AND result = 'DISCARDED'
-      AND NOT EXISTS (SELECT FROM delivery
-                      WHERE id = o.id AND handler_id <> @handler AND replay_no > 0 AND repair IS NULL OFFSET 0)
-      AND NOT EXISTS (SELECT FROM outcome
-                      WHERE id = o.id AND handler_id <> @handler AND replay_no > 0 AND finished_at >= @first OFFSET 0)
+      AND NOT EXISTS (
+          SELECT FROM (SELECT handler_id, replay_no > 0 AS is_later_replay
+                       FROM delivery WHERE id = o.id AND repair IS NULL
+                       UNION ALL
+                       SELECT handler_id, replay_no > 0 AND finished_at >= @first FROM outcome WHERE id = o.id) AS run
+          WHERE handler_id <> @handler
+          GROUP BY handler_id HAVING bool_and(is_later_replay))
     LIMIT @limit
 ) AS unreplayed`
 

@@ -39,7 +39,7 @@ func TestClosingNotice(t *testing.T) {
 		during, before = time.Hour, -time.Hour
 
 		paused = " It is paused. Next steps: `inboxd resume`."
-		replay = "`inboxd replay --handler books --status DISCARDED --to-handler NEW --dry-run`."
+		replay = "`inboxd replay --handler books~1 --status DISCARDED --to-handler NEW --dry-run`."
 		list   = "`inboxd quarantine list --source shop`"
 		verify = "`inboxd quarantine verify --source shop"
 	)
@@ -93,9 +93,17 @@ func TestClosingNotice(t *testing.T) {
 			[]phase{handlerFails, {seconds: 10, discards: 28, sql: deleteBooks}, {seconds: 80, sql: passDiscards(28, 0)}},
 			true, "to another handler. Next steps: " + replay,
 		},
+		"that handler got its own deliveries again": {
+			[]phase{
+				handlerFails,
+				{seconds: 10, discards: 28, sql: deleteBooks},
+				{seconds: 80, sql: passDiscards(28, 0) + ";" + passDiscards(28, 1)},
+			},
+			true, "to another handler. Next steps: " + replay,
+		},
 		"a new handler has the deleted one's name": {
 			[]phase{handlerFails, {seconds: 90, discards: 28}},
-			true, "--missed --status DISCARDED --to-handler books --dry-run`.",
+			true, replay,
 		},
 
 		"the installation": {[]phase{instanceFails, {seconds: 80, shop: leaving(during, false, 1)}}, true, paused},
@@ -136,6 +144,9 @@ func TestClosingNotice(t *testing.T) {
 			closing := notices[1]
 			if closing.NeedsAction != test.needsAction || !strings.HasSuffix(closing.Text, test.ends) {
 				t.Errorf("the notice is %+v, want NeedsAction %t and the end %q", closing, test.needsAction, test.ends)
+			}
+			if strings.HasSuffix(test.ends, replay) && (closing.Deleted != "books~1" || closing.Discarded != 28) {
+				t.Errorf("the notice is %+v, want the reference of books and its 28 discards", closing)
 			}
 			if closing.Severity != notices[0].Severity {
 				t.Errorf("the severity is %s, want %s", closing.Severity, notices[0].Severity)

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ type Incident struct {
 	ID            int64
 	inbox.Subject        // zero for the installation
 	Name          string // of the source or handler
+	Deleted       string // the result of DeletedIn; set only for a list of the API
 
 	Severity tally.Severity
 	Kind     string // of the first finding
@@ -43,6 +45,14 @@ type Incident struct {
 // NeedsAction reports whether the incident has closed, and has left something that waits for a person.
 func (i *Incident) NeedsAction() bool { return i.Left != nil && len(*i.Left) > 0 }
 
+// DeletedIn returns the reference of the incident's source or handler if the snapshot no longer has that, and else "".
+func (i *Incident) DeletedIn(snapshot *inbox.Snapshot) string {
+	if i.Subject == installation || !wasDeleted(snapshot, i.Subject) {
+		return ""
+	}
+	return inbox.Reference(i.Name, cmp.Or(i.SourceID, i.HandlerID))
+}
+
 // hadFinding reports whether the incident has had a finding of this kind.
 func (i *Incident) hadFinding(kind string) bool {
 	return slices.Contains(strings.Fields(i.kinds), kind)
@@ -55,6 +65,9 @@ type IncidentFilter struct {
 	Before              int64 // only incidents with a lower id
 	Limit               int
 	Within              *inbox.Reach // a scoped token doesn't see the installation's incidents
+	// Troubled lists the handlers at which the deliveries within reach have trouble. If a handler also has sources
+	// outside the reach, only its open incident is selected, and only if the handler is in this list.
+	Troubled []int64
 }
 
 const (
@@ -70,6 +83,10 @@ WHERE (@open::boolean IS NULL OR (closed_at IS NULL) = @open) AND (@before::bigi
   AND CASE WHEN source_id <> 0 THEN @sources::bigint[] IS NULL OR source_id = ANY (@sources)
            WHEN handler_id <> 0 THEN @handlers::bigint[] IS NULL OR handler_id = ANY (@handlers)
            ELSE @all::boolean END
+  AND (@sources::bigint[] IS NULL OR (closed_at IS NULL AND handler_id = ANY (@troubled::bigint[])) OR NOT EXISTS (
+      SELECT FROM handler AS h JOIN source AS s ON s.id <> ALL (@sources)
+      WHERE h.id = incident.handler_id
+        AND (s.name = ANY (h.sources) OR ('*' = ANY (h.sources) AND s.deleted_at IS NULL))))
 ORDER BY id DESC LIMIT @limit`
 
 	// openIncident does nothing if a former leader has just opened one.
@@ -98,7 +115,7 @@ func scanIncident(row pgx.CollectableRow) (i Incident, err error) {
 func (db *DB) Incidents(ctx context.Context, f IncidentFilter) ([]Incident, error) {
 	rows, _ := db.pool.Query(ctx, listIncidents, pg.Planned, pg.WithReach(f.Within, pgx.StrictNamedArgs{
 		"open": f.Open, "before": f.Before, "source": f.SourceID, "handler": f.HandlerID, "limit": f.Limit,
-		"all": f.Within == nil,
+		"all": f.Within == nil, "troubled": f.Troubled,
 	}))
 	list, err := pgx.CollectRows(rows, scanIncident)
 	if err != nil {

@@ -116,10 +116,11 @@ func (w *Watcher) notice(
 	} else {
 		n.Handler = i.Name
 	}
+	n.Deleted = i.DeletedIn(w.cfg.Snapshot())
 	if latest != nil {
-		a := w.aftermath(latest)
-		if d := a.discardOf(i.HandlerID); d != nil && !a.isNameTaken(d) {
+		if d := w.aftermath(latest).discardOf(i.HandlerID); d != nil {
 			n.Discarded = d.Total
+			n.Deleted = inbox.Reference(i.Name, i.HandlerID) // the snapshot may be older
 		}
 	}
 

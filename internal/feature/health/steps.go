@@ -24,9 +24,8 @@ func (w *Watcher) openSteps(subject inbox.Subject, latest *Assessed) string {
 	}
 
 	commands := latest.repairOf(subject).Commands
-	a := w.aftermath(latest)
-	if d := a.discardOf(subject.HandlerID); d != nil {
-		commands = a.replayCommands(d)
+	if d := w.aftermath(latest).discardOf(subject.HandlerID); d != nil {
+		commands = replayCommands(d)
 	}
 	if len(commands) == 0 { // no command repairs it, or it is over
 		commands = []string{doctorCommand}

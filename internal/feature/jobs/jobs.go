@@ -181,11 +181,13 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 	}
 	limit = cmp.Or(j.PlanTime, limit)
 	var selected []inbox.DeliveryID
+	var unsigned []string
 	for {
 		selection, err := db.selectForJob(ctx, &dry, bound, browse.MessageStep, registered, &plan)
 		if err != nil {
 			return plan, fmt.Errorf("plan a job: %w", pg.MapError(err))
 		}
+		unsigned = append(unsigned, selection.unsigned...)
 		for _, m := range selection.Messages {
 			for _, item := range m.Items {
 				groups[group{names[item.HandlerID], m.Type}]++
@@ -216,6 +218,10 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 
 	if plan.Risks, err = db.risksOf(ctx, j, registered, selected, plan.AtLeast); err != nil {
 		return plan, fmt.Errorf("plan a job: %w", err)
+	}
+	if j.Action == inbox.JobReplay { // an unfinished delivery keeps its signature
+		slices.Sort(unsigned)
+		plan.Risks.Unsigned = slices.Compact(unsigned)
 	}
 	totals := make(map[string]int)
 	for g, n := range groups {
@@ -303,8 +309,12 @@ const (
 SELECT id, action, filter, coalesce(to_handler, 0), pace, actor, coalesce(token_id, 0), reason, note, status, error,
        created_at, finished_at, selected, moved, skipped, new_matches, fence, top, bottom, cursor,
        ` + jobWait + `,
-       coalesce((SELECT name FROM source AS s WHERE s.id = (j.filter ->> 'SourceID')::bigint), ''),
-       coalesce((SELECT name FROM handler AS h WHERE h.id = (j.filter ->> 'HandlerID')::bigint), ''),
+       coalesce((SELECT name || CASE WHEN EXISTS (SELECT FROM source WHERE name = s.name AND id > s.id)
+                                     THEN '~' || id ELSE '' END -- a reference, if the name has passed on
+                 FROM source AS s WHERE s.id = (j.filter ->> 'SourceID')::bigint), ''),
+       coalesce((SELECT name || CASE WHEN EXISTS (SELECT FROM handler WHERE name = h.name AND id > h.id)
+                                     THEN '~' || id ELSE '' END
+                 FROM handler AS h WHERE h.id = (j.filter ->> 'HandlerID')::bigint), ''),
        coalesce((SELECT name FROM handler AS h WHERE h.id = j.to_handler), ''),
        gap.total, gap.passed, coalesce(j.total, 0)
 FROM job AS j

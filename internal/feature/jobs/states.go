@@ -9,6 +9,7 @@ import (
 	"github.com/inboxd/inboxd/internal/core/counted"
 	"github.com/inboxd/inboxd/internal/core/delivery"
 	"github.com/inboxd/inboxd/internal/core/pg"
+	"github.com/inboxd/inboxd/internal/core/risks"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -37,7 +38,8 @@ func (s missedState) compare(o missedState) int {
 // selection is a part of a job's deliveries.
 type selection struct {
 	inbox.JobSelection
-	missed []missedState
+	unsigned []string // the handler of each item for which risks.IsUnsigned holds
+	missed   []missedState
 }
 
 func (s *selection) add(m *inbox.MessageState, items []inbox.JobItem, registered []*inbox.Handler) {
@@ -45,6 +47,11 @@ func (s *selection) add(m *inbox.MessageState, items []inbox.JobItem, registered
 		ID: m.ID, SourceID: m.SourceID, ReceivedAt: m.ReceivedAt, Type: m.MessageType, Items: items,
 	})
 	for _, item := range items {
+		isUnsigned := func(h *inbox.Handler) bool { return h.ID == item.HandlerID && risks.IsUnsigned(h, m) }
+		if at := slices.IndexFunc(registered, isUnsigned); at >= 0 {
+			s.unsigned = append(s.unsigned, registered[at].Name)
+		}
+
 		isLatestOnly := func(h *inbox.Handler) bool { return h.ID == item.HandlerID && h.LatestOnly }
 		isFirst := item.ReplayNo == inbox.NeverHad || m.Status == inbox.Unrouted
 		if isFirst && item.Stopped == "" && slices.ContainsFunc(registered, isLatestOnly) {

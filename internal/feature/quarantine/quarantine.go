@@ -201,7 +201,8 @@ func Rekey(ctx context.Context, db *DB) error {
 
 const quarantineColumns = `
 SELECT id, source_id, coalesce((SELECT name FROM source AS s WHERE s.id = q.source_id), ''), received_at,
-       refused_for, client, method, query, octet_length(body), coalesce(different_from, '{}'), held`
+       refused_for, client, method, query, octet_length(body), coalesce(different_from, '{}'), held,
+       EXISTS (SELECT FROM source AS s WHERE s.id = q.source_id AND isfinite(deleted_at))`
 
 const (
 	listQuarantine     = listedColumns + quarantineFilter + `AND id < @after ORDER BY id DESC LIMIT @limit`
@@ -261,7 +262,7 @@ func (db *DB) listQuarantine(
 	list, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (q inbox.Quarantined, err error) {
 		var from []int64
 		err = row.Scan(&q.ID, &q.SourceID, &q.Source, &q.ReceivedAt, &q.RefusedFor, &q.Client, &q.Method, &q.Query,
-			&q.BodySize, &from, &q.Held, (*[]byte)(&q.Headers))
+			&q.BodySize, &from, &q.Held, &q.SourceDeleted, (*[]byte)(&q.Headers))
 		q.Differences = differencesFrom(from)
 		return q, err
 	})
@@ -313,7 +314,7 @@ func (db *DB) scanQuarantined(row pgx.CollectableRow) (*inbox.Quarantined, error
 		sealed string
 	)
 	err := row.Scan(&q.ID, &q.SourceID, &q.Source, &q.ReceivedAt, &q.RefusedFor, &q.Client, &q.Method, &q.Query,
-		&q.BodySize, &from, &q.Held, (*[]byte)(&q.Headers), &q.Body, &sealed)
+		&q.BodySize, &from, &q.Held, &q.SourceDeleted, (*[]byte)(&q.Headers), &q.Body, &sealed)
 	if err != nil {
 		return nil, err
 	}
@@ -366,7 +367,7 @@ WITH asked AS MATERIALIZED (
     SELECT id, name FROM source
     WHERE (@source::bigint = 0 OR id = @source) AND (@sources::bigint[] IS NULL OR id = ANY (@sources))
 ), share AS MATERIALIZED (SELECT greatest(@least::bigint, @look / greatest(count(*), 1)) AS n FROM asked)
-SELECT s.name, r.refused_for, r.held, r.n, r.looked >= share.n, r.oldest, r.newest, r.latest
+SELECT s.id, s.name, r.refused_for, r.held, r.n, r.looked >= share.n, r.oldest, r.newest, r.latest
 FROM share
 CROSS JOIN asked AS s
 CROSS JOIN LATERAL (
@@ -393,7 +394,8 @@ func (db *DB) RefusalReasons(ctx context.Context, f inbox.QuarantineFilter) ([]i
 	delete(args, "handlers")
 	rows, _ := db.pool.Query(ctx, countReasons, pg.Planned, args)
 	reasons, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r inbox.RefusalReason, err error) {
-		err = row.Scan(&r.Source, &r.RefusedFor, &r.Held, &r.Count.N, &r.Count.AtLeast, &r.Oldest, &r.Newest, &r.Latest)
+		err = row.Scan(&r.SourceID, &r.Source, &r.RefusedFor, &r.Held, &r.Count.N, &r.Count.AtLeast,
+			&r.Oldest, &r.Newest, &r.Latest)
 		return r, err
 	})
 	if err != nil {

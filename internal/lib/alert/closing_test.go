@@ -93,8 +93,8 @@ func TestNoCommandIsCut(t *testing.T) {
 func TestDeletedHandlerLinksToItsDiscards(t *testing.T) {
 	t.Parallel()
 	d := Delivery{Console: "https://inboxd.example/console"}
-	got := d.link(&Notice{Type: incidentClosed, Handler: "books", NeedsAction: true, Discarded: 12})
-	if want := d.Console + "/messages?handler=books&status=DISCARDED"; got != want {
+	got := d.link(&Notice{Type: incidentClosed, Handler: "books", NeedsAction: true, Discarded: 12, Deleted: "books~7"})
+	if want := d.Console + "/messages?handler=books~7&status=DISCARDED"; got != want {
 		t.Errorf("the link is %s, want %s", got, want)
 	}
 }

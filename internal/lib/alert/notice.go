@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"net/url"
 	"strings"
 	"time"
@@ -19,6 +20,7 @@ type Notice struct {
 	Severity    string `json:"severity"`     // only in the notices about an incident
 	NeedsAction bool   `json:"needs_action"` // the closed incident has left something for a person
 	Discarded   int64  `json:"discarded"`    // the deliveries that were discarded with the incident's handler
+	Deleted     string `json:"deleted"`      // stands for the name in a link, if the handler or source was deleted
 }
 
 // TypeTest is the type of the notice that a ping sends.
@@ -161,7 +163,8 @@ func (d *Delivery) link(n *Notice) string {
 	default:
 		page = "/"
 	}
-	return linkEscaper.Replace(d.Console + strings.ReplaceAll(page, "NAME", url.QueryEscape(n.name())))
+	subject := cmp.Or(n.Deleted, n.name())
+	return linkEscaper.Replace(d.Console + strings.ReplaceAll(page, "NAME", url.QueryEscape(subject)))
 }
 
 // linkEscaper encodes the characters that would end a link in Slack's or Discord's markup.

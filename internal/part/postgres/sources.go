@@ -309,13 +309,20 @@ func sourceArgs(s *inbox.Source, secrets []string) pgx.StrictNamedArgs {
 
 // These find the row for a name in a filter: the current one, or else the most recently deleted one.
 const (
-	sourceNamed  = `SELECT id FROM source WHERE name = @name ORDER BY deleted_at DESC NULLS FIRST LIMIT 1`
-	handlerNamed = `SELECT id FROM handler WHERE name = @name ORDER BY deleted_at DESC NULLS FIRST LIMIT 1`
+	rowNamed     = ` WHERE name = @name AND @id::bigint IN (0, id) ORDER BY deleted_at DESC NULLS FIRST LIMIT 1`
+	sourceNamed  = `SELECT id FROM source` + rowNamed
+	handlerNamed = `SELECT id FROM handler` + rowNamed
 )
 
+func referenceArgs(text string) pgx.StrictNamedArgs {
+	name, id := inbox.ParseReference(text)
+	return pgx.StrictNamedArgs{"name": name, "id": id}
+}
+
 // SourceNamed returns the id of the source with this name, or else of the most recently deleted source that had it.
+// It also takes an inbox.Reference.
 func (db *DB) SourceNamed(ctx context.Context, name string) (id int64, err error) {
-	if err := db.pool.QueryRow(ctx, sourceNamed, pgx.StrictNamedArgs{"name": name}).Scan(&id); err != nil {
+	if err := db.pool.QueryRow(ctx, sourceNamed, referenceArgs(name)).Scan(&id); err != nil {
 		return 0, fmt.Errorf("find source %q: %w", name, pg.MapError(err))
 	}
 	return id, nil
@@ -323,7 +330,7 @@ func (db *DB) SourceNamed(ctx context.Context, name string) (id int64, err error
 
 // HandlerNamed is like SourceNamed, for a handler.
 func (db *DB) HandlerNamed(ctx context.Context, name string) (id int64, err error) {
-	if err := db.pool.QueryRow(ctx, handlerNamed, pgx.StrictNamedArgs{"name": name}).Scan(&id); err != nil {
+	if err := db.pool.QueryRow(ctx, handlerNamed, referenceArgs(name)).Scan(&id); err != nil {
 		return 0, fmt.Errorf("find handler %q: %w", name, pg.MapError(err))
 	}
 	return id, nil

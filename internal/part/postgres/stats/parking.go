@@ -14,14 +14,15 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// countQuarantine counts each source's oldest quarantined requests. A deleted source's requests stay until they
-// expire. Queue messages are counted separately, because they never expire.
+// countQuarantine counts each source's oldest quarantined requests. A deleted source's requests can't be accepted, so
+// they wait for nobody. Queue messages are counted separately, because they never expire. Those of a deleted source
+// have its reference, so that they don't count for a source that takes its name.
 //
 // BETWEEN makes PostgreSQL use the source's index. With "=" and one large source, it reads the whole table in the order
 // of its ids for each of the other sources.
 const countQuarantine = `
 WITH share AS MATERIALIZED (SELECT greatest(@least::bigint, @cap / greatest(count(*), 1)) AS n FROM source)
-SELECT q.place, s.name, q.n, q.looked >= share.n, q.oldest
+SELECT q.place, s.id, s.name, coalesce(isfinite(s.deleted_at), false), q.n, q.looked >= share.n, q.oldest
 FROM share
 CROSS JOIN source AS s
 CROSS JOIN LATERAL (
@@ -33,7 +34,7 @@ CROSS JOIN LATERAL (
     SELECT @held, count(*), count(*), min(received_at)
     FROM (SELECT received_at FROM quarantine WHERE source_id = s.id AND held ORDER BY id LIMIT share.n) AS h
 ) AS q
-WHERE q.n > 0 AND (@sources::bigint[] IS NULL OR s.id = ANY (@sources))
+WHERE q.n > 0 AND (s.deleted_at IS NULL OR q.place = @held) AND (@sources::bigint[] IS NULL OR s.id = ANY (@sources))
 ORDER BY s.name, s.id`
 
 func (db *DB) countQuarantine(ctx context.Context, within *inbox.Reach) ([]inbox.ParkingPlace, error) {
@@ -43,7 +44,14 @@ func (db *DB) countQuarantine(ctx context.Context, within *inbox.Reach) ([]inbox
 	delete(args, "handlers")
 	rows, _ := db.pool.Query(ctx, countQuarantine, pg.Planned, args)
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (p inbox.ParkingPlace, err error) {
-		err = row.Scan(&p.Place, &p.Source, &p.Count.N, &p.Count.AtLeast, &p.Oldest)
+		var (
+			id        int64
+			isDeleted bool
+		)
+		err = row.Scan(&p.Place, &id, &p.Source, &isDeleted, &p.Count.N, &p.Count.AtLeast, &p.Oldest)
+		if isDeleted {
+			p.Source = inbox.Reference(p.Source, id)
+		}
 		return p, err
 	})
 }
