@@ -14,13 +14,22 @@ const refused = /status of 401/
 test('a token signs in, a wrong one is refused', async t => {
   const inboxd = await start(t)
   const token = await inboxd.token('read')
-  const page = await open(t, inboxd, { at: '/messages', allow: refused })
+  const page = await open(t, inboxd, { at: '/messages', allow: /status of 4(01|31)/ })
   await page.getByLabel('Token').fill('inboxd_wrong')
   await page.getByRole('button', { name: 'Sign in' }).click()
   await page.getByText('The token is unknown, revoked or expired.').waitFor()
   await page.getByText('inboxd tokens create NAME --role admin').waitFor()
   await look(page, 'sign-in-refused')
-  await page.getByLabel('Token').fill(token)
+  for (const [wrong, cause] of [
+    [`“${token}”`, 'This isn’t a token.'],
+    ['x'.repeat(100_000), 'The input is too long.']
+  ]) {
+    await page.getByLabel('Token').fill(wrong)
+    await page.getByRole('button', { name: 'Sign in' }).click()
+    await page.getByText(cause).waitFor()
+    assert.equal(await page.getByRole('alert').count(), 1, cause)
+  }
+  await page.getByLabel('Token').fill(` ${token} `)
   await page.getByRole('button', { name: 'Sign in' }).click()
   await page.getByRole('heading', { name: 'Messages', exact: true }).waitFor()
   assert.equal(await page.evaluate(() => document.cookie), '', 'a script can read the session')

@@ -167,6 +167,10 @@ async function exchange(verb: string, path: string, o: Sending, isRead: boolean)
 
   const said = await response.json().catch(() => undefined)
   o.signal?.throwIfAborted()
+  // The HTTP server refuses these before the API sees them.
+  if (response.status === 414 || response.status === 431)
+    throw invalid('The input is too long.', 'Check the page’s address, or what you have pasted.')
+
   const ofProxy: Schemas['Problem'] = {
     type: 'urn:inboxd:problem:unavailable',
     title: `Answer ${response.status}`,

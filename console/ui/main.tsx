@@ -28,6 +28,15 @@ const NotFound = (): JSX.Element => (
   </>
 )
 
+// decoded keeps a part of an address as it is if its escapes aren't UTF-8. The page then finds no such name.
+function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part)
+  } catch {
+    return part
+  }
+}
+
 function signOut(): void {
   send('delete', '/session').then(leave, (e: ApiError) => {
     if (e.problem.status === 401) return leave() // the session has already ended
@@ -61,7 +70,7 @@ function App({ me }: { me: Me }): JSX.Element {
     )
   })
   const page = seen.find(p => p.path === path || (p.path !== '/' && path.startsWith(p.path + '/')))
-  const rest = page === undefined ? '' : decodeURIComponent(path.slice(page.path.length + 1))
+  const rest = page === undefined ? '' : decoded(path.slice(page.path.length + 1))
   useEffect(() => setMenu(false), [path])
   useEffect(() => () => withdraw(one => !one.lasting), [path]) // they were about the previous page
   const parked = stats.data?.backlog.manual_required

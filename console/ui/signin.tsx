@@ -25,7 +25,19 @@ function toMe(of: unknown): Me {
   return { identity, name, role, everything, is, seesJobsOf, may: r => is(r) && !read_only }
 }
 
-const enterWith = async (token: string): Promise<Me> => toMe(await send('post', '/session', { token }))
+const trouble = (title: string, detail: string | undefined): ApiError =>
+  new ApiError({ type: 'urn:inboxd:problem:unauthorized', status: 401, title, detail })
+
+// enterWith checks the characters itself, because the browser refuses to send most others in a header.
+async function enterWith(pasted: string): Promise<Me> {
+  const token = pasted.trim()
+  if (!/^[!-~]+$/.test(token))
+    throw trouble(
+      'This isn’t a token.',
+      'A token has only Latin letters, digits and signs, and no spaces. Copy it again.'
+    )
+  return toMe(await send('post', '/session', { token }))
+}
 
 // The reasons why an OpenID sign-in can fail. inboxd adds one of these keys to the URL.
 const refusals = new Map([
@@ -47,13 +59,6 @@ export async function begin(): Promise<Me | undefined> {
     if (e.problem.status !== 401) throw e
   }
   const me = (await send('get', '/session').then(toMe).catch(quietly)) ?? undefined // preloaded by index.html
-  const trouble = (title: string, detail: string | undefined) =>
-    new ApiError({
-      type: 'urn:inboxd:problem:unauthorized',
-      status: 401,
-      title,
-      ...(detail === undefined ? {} : { detail })
-    })
   if (what === 'refused' && me === undefined) throw trouble('You aren’t signed in.', refusals.get(text))
   if (what !== 'once') return me
   return await enterWith(text).catch((e: ApiError) => {

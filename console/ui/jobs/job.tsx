@@ -3,7 +3,7 @@ import { type ComponentChildren, type JSX, useState } from 'view'
 import { call, type Schemas } from '../api'
 import { Command } from '../lib/copy'
 import { count } from '../lib/format'
-import { Crumbs, ErrorBox, Listed, Loading } from '../lib/page'
+import { Crumbs, ErrorBox, Listed, LoadingPage } from '../lib/page'
 import { link } from '../lib/router'
 import { useScan } from '../lib/scan'
 import { Fact } from '../lib/table'
@@ -53,11 +53,11 @@ export function JobPage({ id, me }: { id: string; me: Me }): JSX.Element {
   return (
     <>
       <Crumbs list="jobs" />
-      <ErrorBox error={job.error} retry={job.reload} />
       {j === undefined ? (
-        <Loading error={job.error} />
+        <LoadingPage title={'Job ' + id} of={job} />
       ) : (
         <>
+          <ErrorBox error={job.error} retry={job.reload} />
           <header class="top">
             <h1>{titleOf(j)}</h1>
             <span class="gap" />

@@ -34,6 +34,7 @@ export const justAfter = (at: string): string => new Date(+new Date(at) + 1).toI
 
 export function Time({ at, relative = false }: { at: string; relative?: boolean }): JSX.Element {
   const t = new Date(at)
+  if (Number.isNaN(+t)) return <>{at}</> // it is from the page's address, and the API says what is wrong with it
   const [then, now] = [date.format(t), date.format(new Date())]
   const on = then === now ? '' : then.slice(-4) === now.slice(-4) ? day.format(t) : then
   return (
