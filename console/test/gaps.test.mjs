@@ -53,8 +53,13 @@ test('an operator enters a key, finds missing events and takes them in', async t
   await dialog.getByRole('button', { name: 'Save the key' }).click()
   await section.getByRole('button', { name: 'Configure the check…' }).click()
   await dialog.getByLabel('More types').fill('charge.*')
+  await inboxd.call('PATCH', '/sources/shop', { on_gap: 'store' }) // a colleague's change must stay
+  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange'))) // the page polls at once
+  await dialog.getByText('A handler that signs as the provider gets them signed').waitFor()
   await dialog.getByRole('button', { name: 'Save' }).click()
   await section.getByText('those received, charge.*').waitFor()
+  assert.equal((await inboxd.call('GET', '/sources/shop')).on_gap, 'store')
+  await inboxd.call('PATCH', '/sources/shop', { on_gap: 'report' })
 
   await section.getByRole('button', { name: 'Check now…' }).click()
   await dialog.getByLabel('Span').selectOption('the last day')

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { handler, look, lookAround, open, start, until } from './inboxd.mjs'
 import { post, secret, shop } from './shop.mjs'
 import { test } from './suite.mjs'
-import { dialogsOf, filled, visit } from './walk.mjs'
+import { dialogsOf, filled, settle, visit } from './walk.mjs'
 
 /** @typedef {import('playwright-core').Locator} Locator */
 
@@ -245,15 +245,22 @@ test('a subscription’s form saves a type that is split, and shows the settings
   const inboxd = await start(t)
   const app = await handler(t)
   await shop(inboxd)
+  await shop(inboxd, 'mail')
   const subscription = { sources: ['shop', 'inboxd'], message_types: ['a,b'], incidents: true }
   await inboxd.call('POST', '/handlers', { name: 'app', url: app.url, ...subscription })
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers/app?tab=settings' })
   const section = page.getByRole('region', { name: 'Subscription', exact: true })
   await section.getByRole('button', { name: 'Test and change…' }).click()
   await section.getByLabel('Message types').fill('a\nb')
+  // What a colleague adds meanwhile stays, in a field that the user changes and in another one.
+  const sources = ['shop', 'inboxd', 'mail']
+  await inboxd.call('PATCH', '/handlers/app', { sources, message_types: ['a,b', 'c'] })
+  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange'))) // the page polls at once
+  await settle(page)
   await section.getByRole('button', { name: 'Save 1 change' }).click()
   await section.getByText('Receives').waitFor()
-  assert.deepEqual((await inboxd.call('GET', '/handlers/app')).message_types, ['a', 'b'])
+  const saved = await inboxd.call('GET', '/handlers/app')
+  assert.deepEqual([saved.sources, saved.message_types], [sources, ['c', 'a', 'b']])
 
   await section.getByRole('button', { name: 'Test and change…' }).click()
   await section.getByRole('checkbox', { name: 'inboxd' }).uncheck()

@@ -20,6 +20,7 @@ interface SectionProps {
 export function HandlerTransform({ handler: h, me, done }: SectionProps): JSX.Element {
   const [draft, setDraft] = useState<string>()
   const was = h.transform ?? ''
+  const [opened, setOpened] = useState(was) // a colleague may change the transform while the form is open
   const transform = (draft ?? was).trim()
   const save = () => call('patch', '/handlers/{name}', { path: { name: h.name }, body: { transform } }).then(done)
   const change = was === '' ? 'Add a transform' : 'Change the transform'
@@ -28,8 +29,11 @@ export function HandlerTransform({ handler: h, me, done }: SectionProps): JSX.El
       title="Transform"
       label={me.may('admin') ? change : me.may('operate') ? 'Test a transform' : undefined}
       editing={draft !== undefined}
-      setEditing={on => setDraft(on ? was : undefined)}
-      changes={transform === was.trim() ? 0 : 1}
+      setEditing={on => {
+        setOpened(was)
+        setDraft(on ? was : undefined)
+      }}
+      changes={transform === was.trim() || transform === opened.trim() ? 0 : 1}
       save={me.may('admin') ? save : undefined}
     >
       {draft !== undefined ? (

@@ -63,6 +63,10 @@ export function SettingsSection(p: Props): JSX.Element {
   const wanted = { ...values, ...Object.fromEntries(changes.map(([s, value]) => [s.field, value])) }
   const version = JSON.stringify([p.version, wanted])
   const preview = usePreview(differences(settings, values, wanted), version, signal => p.dryRun(changes, signal))
+  const type = (field: string, value: string) => {
+    const { [field]: _, ...others } = typed!
+    setTyped(value === values[field] ? others : { ...others, [field]: value })
+  }
   const facts = (some: Setting[]) => (
     <dl class="settings">
       {some
@@ -82,7 +86,7 @@ export function SettingsSection(p: Props): JSX.Element {
           key={s.field}
           of={s}
           value={typed![s.field] ?? values[s.field]!}
-          set={value => setTyped({ ...typed, [s.field]: value })}
+          set={value => type(s.field, value)}
         />
       ))}
     </div>

@@ -254,7 +254,8 @@ function NewCheck({ source, wasChecked, close, done }: DialogProps & { wasChecke
 
 function EnterKey({ source, list, close, done }: DialogProps & { list: Schemas['ProviderEvents'] }): JSX.Element {
   const fields = list.config ?? []
-  const [config, setConfig] = useState(source.api_config ?? {})
+  const [typed, setTyped] = useState<Record<string, string>>()
+  const config = { ...source.api_config, ...typed }
   return (
     <ActionDialog
       title={`API key for ${source.name}`}
@@ -264,7 +265,10 @@ function EnterKey({ source, list, close, done }: DialogProps & { list: Schemas['
       onAct={async (_, form) => {
         const entries = fields.map(({ name }) => [name, config[name]?.trim() ?? '']).filter(([, value]) => value !== '')
         // An empty key would remove the stored one. The API refuses a blank one.
-        const body = { api_key: (form.get('key') as string).trim() || ' ', api_config: Object.fromEntries(entries) }
+        const body = {
+          api_key: (form.get('key') as string).trim() || ' ',
+          api_config: typed && Object.fromEntries(entries)
+        }
         await call('patch', '/sources/{name}', { path: { name: source.name }, body })
         done()
       }}
@@ -281,7 +285,7 @@ function EnterKey({ source, list, close, done }: DialogProps & { list: Schemas['
           <input
             data-field={f.name}
             value={config[f.name] ?? ''}
-            onInput={e => setConfig({ ...config, [f.name]: e.currentTarget.value })}
+            onInput={e => setTyped({ ...typed, [f.name]: e.currentTarget.value })}
             required={f.required}
             autocomplete="off"
             spellcheck={false}
@@ -293,8 +297,10 @@ function EnterKey({ source, list, close, done }: DialogProps & { list: Schemas['
 }
 
 function Settings({ source, close, done }: DialogProps): JSX.Element {
-  const [store, setStore] = useState(source.on_gap === 'store')
-  const [types, setTypes] = useState(typesToText(source.gap_types ?? []))
+  // Each is undefined until the user changes it, because a colleague may change it meanwhile.
+  const [onGap, setOnGap] = useState<'report' | 'store'>()
+  const [types, setTypes] = useState<string>()
+  const store = (onGap ?? source.on_gap) === 'store'
   return (
     <ActionDialog
       title={`Gap check of ${source.name}`}
@@ -302,23 +308,31 @@ function Settings({ source, close, done }: DialogProps): JSX.Element {
       why={false}
       close={close}
       onAct={async () => {
-        const body = { on_gap: store ? ('store' as const) : ('report' as const), gap_types: typesFromText(types) }
+        const body = { on_gap: onGap, gap_types: types === undefined ? undefined : typesFromText(types) }
         await call('patch', '/sources/{name}', { path: { name: source.name }, body })
         done()
       }}
     >
       <label class="wide">
         Missing events
-        <select value={store ? 'store' : 'report'} onChange={e => setStore(e.currentTarget.value === 'store')}>
+        <select
+          value={store ? 'store' : 'report'}
+          onChange={e => setOnGap(e.currentTarget.value as 'report' | 'store')}
+        >
           <SelectOptions of={{ report: 'only report them', store: 'store and deliver them' }} />
         </select>
       </label>
-      {store ? <p>Handlers get these events without the provider’s signature, and possibly after newer ones.</p> : null}
+      {store ? (
+        <p>
+          Handlers may get these events after newer ones. A handler that signs as the provider gets them signed like its
+          other events. Other handlers get them without the provider’s signature.
+        </p>
+      ) : null}
       <label class="wide">
         More types <small>they count even if the source has never had them; one per line, * matches any text</small>
         <textarea
           data-field="gap_types"
-          value={types}
+          value={types ?? typesToText(source.gap_types ?? [])}
           onInput={e => setTypes(e.currentTarget.value)}
           spellcheck={false}
         />
