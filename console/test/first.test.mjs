@@ -250,5 +250,5 @@ test('refused requests are explained, and accepted once the secret is right', as
   await look(reader, 'quarantine-dark')
   await page.getByRole('button', { name: 'Delete…' }).first().click()
   await page.getByRole('button', { name: /^Delete \d+$/ }).click()
-  await page.getByRole('heading', { name: 'Nothing was refused' }).waitFor()
+  await page.getByRole('heading', { name: 'The quarantine is empty' }).waitFor()
 })

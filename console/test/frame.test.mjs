@@ -3,12 +3,35 @@ import assert from 'node:assert/strict'
 import { look, lookAround, open, start, until } from './inboxd.mjs'
 import { seed } from './seed.mjs'
 import { lockClipboard, test } from './suite.mjs'
+import { visit } from './walk.mjs'
 
-test('a user who is not signed in is asked for a token', async t => {
+test('a user is asked for a token, and told once what is wrong with an address', async t => {
   const inboxd = await start(t)
-  const page = await open(t, inboxd, { at: '/messages', allow: /status of 401.*\/session/ })
+  const page = await open(t, inboxd, { at: '/messages', allow: /status of 4\d\d/ })
   await page.getByLabel('Token').waitFor()
   await lookAround(page, 'sign-in')
+
+  await page.getByLabel('Token').fill(await inboxd.token('read'))
+  await page.keyboard.press('Enter')
+  await page.getByRole('heading', { name: 'Messages', exact: true }).waitFor()
+  for (const [at, cause] of Object.entries({
+    '/sources/%E0': 'There is no source',
+    '/handlers/nobody': 'There is no handler',
+    '/jobs/77': 'There is no job',
+    '/messages/evt_1': 'needs the number that inboxd gave',
+    '/messages?delivered_from=monday': 'RFC 3339 time',
+    '/parked?handler=nobody': 'Handler "nobody" doesn\'t exist',
+    '/quarantine?from=monday': 'RFC 3339 time',
+    '/incidents?cursor=1': 'start again at its first page'
+  })) {
+    await visit(page, at)
+    const main = page.locator('main')
+    const text = await main.innerText()
+    assert.equal(text.split(cause).length, 2, `${at} says: ${text}`)
+    assert.doesNotMatch(text, /api\/v1|part of the page failed/, at)
+    assert.ok((await main.getByRole('alert').count()) <= 1, `${at} says: ${text}`)
+    assert.equal(await main.locator('h1').count(), 1, at)
+  }
 })
 
 test('a tab in the background reports what needs attention', async t => {

@@ -15,10 +15,10 @@ test('a deleted handler’s discards need action until they are replayed', async
 
   const notices = () => oncall.received.map(request => JSON.parse(request.body))
   const closing = await until(() => notices().find(n => n.type === 'incident.closed' && n.handler === 'books'))
-  assert.deepEqual([closing.needs_action, closing.discarded], [true, 12])
+  assert.deepEqual([closing.needs_action, closing.discarded, closing.deleted], [true, 12, 'books~2'])
 
   const token = await inboxd.token('admin')
-  const page = await open(t, inboxd, { token, at: '/incidents', allow: /404.*\/handlers\/books$/ })
+  const page = await open(t, inboxd, { token, at: '/incidents', allow: /404.*\/handlers\/books(~2)?$/ })
   const line = page.getByRole('row').filter({ has: page.getByRole('link', { name: 'Handler books' }) })
   await line.getByText('Action needed').waitFor()
   await line.getByRole('button').click()
@@ -36,9 +36,17 @@ test('a deleted handler’s discards need action until they are replayed', async
   await page.getByRole('link', { name: 'Show its discarded messages' }).click()
   await page.getByText('All 12 matches').waitFor()
 
-  await inboxd.call('POST', '/handlers', { name: 'ledger', url: (await handler(t)).url, sources: ['code'] })
-  const filter = { handler: 'books', status: 'DISCARDED' }
-  await inboxd.call('POST', '/jobs', { action: 'replay', filter, to_handler: 'ledger' })
+  // The links stay with the deleted handler when its successor takes the name.
+  await inboxd.call('POST', '/handlers', { name: 'books', url: (await handler(t)).url, sources: ['code'] })
+  await page.goto('/console/incidents')
+  await line.getByRole('link', { name: 'Handler books' }).click()
+  await page.getByRole('heading', { name: 'This handler was deleted' }).waitFor()
+  await page.goBack()
+  await line.getByRole('link', { name: /^(Show what is left|Deliveries were discarded)$/ }).click()
+  await page.getByText('All 12 matches').waitFor()
+
+  const filter = { handler: closing.deleted, status: 'DISCARDED' }
+  await inboxd.call('POST', '/jobs', { action: 'replay', filter, to_handler: 'books' })
   await page.goto('/console/incidents')
   await line.getByText('Resolved').waitFor()
 })

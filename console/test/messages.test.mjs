@@ -151,6 +151,8 @@ test('search, select and replay', async t => {
   await page.getByRole('button', { name: 'Mark as delivered…' }).click()
   await page.getByRole('button', { name: 'Mark as delivered', exact: true }).click()
   await page.locator('.delivery').getByText('Done', { exact: true }).waitFor()
+  await page.locator('.timeline').getByText('Marked as delivered').waitFor()
+  assert.equal(await page.locator('.timeline').getByText('Delivered', { exact: true }).count(), 0)
 
   // To a developer's machine, and to its handler again.
   await page.getByRole('button', { name: 'Copy as curl…' }).click()

@@ -140,6 +140,7 @@ test('a message says why it waits, and the failed one before it can be discarded
   await page.getByRole('dialog').getByRole('button', { name: 'Discard' }).click()
   await page.locator('header.top').getByText('Discarded').waitFor()
   await page.locator('.timeline').getByText('a test order').first().waitFor()
+  assert.equal(await page.locator('.timeline').getByText('Discarded', { exact: true }).count(), 1)
 
   await page.goto('/console/sources/shop?tab=settings')
   await page.getByRole('button', { name: 'Change…', exact: true }).click()

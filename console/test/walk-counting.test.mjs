@@ -215,11 +215,43 @@ test('the filter of the quarantine applies to the whole page', async t => {
   await refuse('shop', 'evt_2')
   await until(async () => (await requests()).length === 6)
   await page.getByRole('button', { name: 'Accept 1', exact: true }).click()
-  await top.getByText('1 request was accepted. 1 request passed only after the count').waitFor()
+  await page.getByText('1 request was accepted. 1 request passed only after the count').waitFor()
   await lookAround(page, 'counting-quarantine')
   const { items } = await inboxd.call('GET', '/messages?notices=false')
   assert.deepEqual(
     items.map(m => `${m.source} ${m.message_id}`),
     ['shop evt_1']
   )
+
+  // The upper button gives no verdict on requests that only their own card verifies.
+  await inboxd.call('PATCH', '/sources/other', { enabled: false })
+  await assert.rejects(post(inboxd, { id: 'evt_3', type: 'paid', source: 'other' }))
+  await inboxd.call('PATCH', '/sources/other', { enabled: true })
+  await until(async () => (await requests()).length === 6)
+  await visit(page, '/quarantine?source=other')
+  await top.getByRole('button', { name: 'Verify again' }).click()
+  await top.getByText('1 of 2 requests would be accepted. 1 request was left out.').waitFor()
+
+  // The result outlasts its card.
+  const disabled = page.getByRole('region', { name: 'The source was disabled, other' })
+  await disabled.getByText('is enabled now').waitFor()
+  await disabled.getByRole('button', { name: 'Verify again' }).click()
+  await disabled.getByRole('button', { name: 'Accept 1…' }).click()
+  await page.getByRole('button', { name: 'Accept 1', exact: true }).click()
+  await disabled.waitFor({ state: 'detached' })
+  await page.getByText('1 request was accepted.').waitFor()
+
+  // A card belongs to its source, even after another one has taken the name.
+  const ofOther = async () => (await inboxd.call('GET', '/quarantine?source=other')).items.length
+  await inboxd.call('DELETE', '/sources/other?discard_unfinished=true')
+  await shop(inboxd, 'other')
+  await refuse('other', 'evt_4')
+  await until(async () => (await ofOther()) === 2)
+  await visit(page, '/quarantine?refused_for=signature_mismatch')
+  const old = page.getByRole('region').filter({ hasText: 'at the deleted source other' })
+  assert.deepEqual(await old.getByRole('button').allInnerTexts(), ['Delete…'])
+  await old.getByRole('button').click()
+  await page.getByRole('button', { name: 'Delete 1', exact: true }).click()
+  await old.waitFor({ state: 'detached' })
+  assert.equal(await ofOther(), 2)
 })

@@ -24,6 +24,7 @@ export function DeleteSection(p: { kind: 'source' | 'handler'; name: string; eff
       </p>
       <RemoveButton label="Delete" title={`Delete the ${kind} ${name}?`} onAct={remove}>
         <p>{effect}</p>
+        {kind === 'source' ? <p>Its quarantined requests stay readable, but can never be accepted.</p> : null}
         <fieldset>
           <label>
             <input type="checkbox" name="discard" /> {discardLabels[kind]}

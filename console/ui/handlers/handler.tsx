@@ -11,7 +11,7 @@ import { type Action, JobDialog } from '../jobs/dialog'
 import { RecentJobs } from '../jobs/progress'
 import { ActionDialog } from '../lib/action-dialog'
 import { capital } from '../lib/format'
-import { useGet } from '../lib/load'
+import { type Loaded, useGet } from '../lib/load'
 import { Crumbs, ErrorBox } from '../lib/page'
 import { useList } from '../lib/scan'
 import { Tabs } from '../lib/tabs'
@@ -25,22 +25,34 @@ import { HandlerFigures } from './figures'
 import { Host, hostOf } from './host'
 import { SettingsTab } from './settings-tab'
 
-export function HandlerPage({ name, query, me }: { name: string; query: URLSearchParams; me: Me }): JSX.Element {
-  const handler = useGet('/handlers/{name}', { path: { name } }, 5000)
+interface Props {
+  name: string
+  query: URLSearchParams
+  me: Me
+}
+
+// HandlerPage loads the handler first, so that a wrong name causes only one error.
+export function HandlerPage(p: Props): JSX.Element {
+  const handler = useGet('/handlers/{name}', { path: { name: p.name } }, 5000)
+  const h = handler.data
+  // The key closes the forms and dialogs if another handler takes the name.
+  if (h !== undefined) return <Sections key={h.created_at} {...p} handler={handler} />
+  return (
+    <>
+      <Crumbs list="handlers" />
+      <LoadingOrDeleted kind="handler" name={p.name} of={handler} />
+    </>
+  )
+}
+
+function Sections({ name, query, me, handler }: Props & { handler: Loaded<Schemas['Handler']> }): JSX.Element {
   const stats = useGet('/stats', { query: { only_handler: name, top: 5 } }, 5000)
   const causes = useGet('/parked', { query: { handler: name } }, 5000)
   const deliveries = useList('/deliveries', { query: { handler: name, limit: recentDeliveries } }, 5000)
   const failed = useList('/attempts', { query: { handler: name, limit: 100 } }, 5000)
   const done = useList('/outcomes', { query: { handler: name, result: 'DONE', limit: 10 } }, 5000)
   const [ask, setAsk] = useState<[Action, Schemas['JobFilter']]>()
-  const h = handler.data
-  if (h === undefined)
-    return (
-      <>
-        <Crumbs list="handlers" />
-        <LoadingOrDeleted kind="handler" name={name} of={handler} />
-      </>
-    )
+  const h = handler.data!
   const s = stats.data?.handlers.find(s => !s.deleted)
   const parked = causes.data?.items ?? []
   const changed = () => {
@@ -55,6 +67,7 @@ export function HandlerPage({ name, query, me }: { name: string; query: URLSearc
   const activity = (
     <>
       <LatestAnswer
+        key={h.updated_at} // a ping says nothing about another URL or secret
         failed={failed}
         done={done}
         recent={deliveries}

@@ -22,7 +22,7 @@ export const backlog = (s: Stats): Schemas['Count'] => {
 
 export const subscribed = (h: Pick<Handler, 'sources' | 'message_types'>): string =>
   `${h.message_types.includes('*') ? 'all messages' : h.message_types.map(t => (t === '' ? 'no type' : t)).join(', ')} of ` +
-  (h.sources.includes('*') ? 'all sources' : h.sources.join(', '))
+  (h.sources.includes('*') ? 'all sources' : h.sources.join(', ') || 'other teams’ sources')
 
 // subscribes reports whether a handler takes a source's messages. "*" doesn't include inboxd, the source of notices.
 export const subscribes = ({ sources }: Pick<Handler, 'sources'>, source: string): boolean =>

@@ -34,7 +34,7 @@ export function SettingsTab({ handler: h, stats: s, me, done }: Props): JSX.Elem
       <div class="halves">
         <div>
           <HandlerSecrets handler={h} me={me} done={done} />
-          {me.is('admin') ? <AuditEntries key={h.updated_at} name={name} /> : null}
+          {me.is('admin') ? <AuditEntries key={h.updated_at} of={h} /> : null}
         </div>
         <HandlerSettings handler={h} me={me} done={done} />
       </div>
@@ -56,11 +56,13 @@ export function SettingsTab({ handler: h, stats: s, me, done }: Props): JSX.Elem
 const shownChanges = 10
 
 // AuditEntries lists the audit entries of the handler. Only the action tells them from those of a source or a token
-// with the same name.
-function AuditEntries({ name }: { name: string }): JSX.Element {
+// with the same name, and only the time from those of a deleted handler.
+function AuditEntries({ of: { name, created_at } }: { of: Schemas['Handler'] }): JSX.Element {
+  const isOwn = (e: Schemas['AuditEntry']) =>
+    e.action.startsWith('handler.') && Date.parse(e.at) >= Date.parse(created_at)
   const read = async (cursor: string | undefined, signal: AbortSignal) => {
     const page = await call('get', '/audit', { query: { object: name, cursor, limit: 100 }, signal })
-    return { ...page, items: page.items.filter(e => e.action.startsWith('handler.')) }
+    return { ...page, items: page.items.filter(isOwn) }
   }
   const list = useScan(read, name, shownChanges)
   const text = (of: unknown) => JSON.stringify(of ?? {})

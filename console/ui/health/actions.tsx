@@ -8,7 +8,7 @@ import { ErrorBox } from '../lib/page'
 import { Mark } from '../lib/status'
 import type { Me } from '../signin'
 import { reasonLabel } from '../sources/refusal-reasons'
-import { type Totals, uncountedText, verify } from '../sources/verification'
+import { leftOutText, type Totals, uncountedText, verify } from '../sources/verification'
 
 type Action = Schemas['FindingAction']
 
@@ -57,7 +57,7 @@ function verified(sum: Totals): JSX.Element {
         'request',
         reasons.map(([reason, n]) => [n, `are still refused (${reasonLabel(reason).toLowerCase()})`])
       )}{' '}
-      {uncountedText(sum)}
+      {uncountedText(sum)} {leftOutText(sum)}
     </>
   )
 }

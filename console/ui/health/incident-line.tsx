@@ -8,6 +8,7 @@ import { Time } from '../lib/time'
 import { titleOf } from './finding-kinds'
 import { withTimes } from './finding-text'
 import { type Standing, Urgency } from './health'
+import { referenced } from './incidents-open'
 
 type Leftover = Schemas['Leftover']
 type Incident = Schemas['Incident']
@@ -35,7 +36,7 @@ export function IncidentLine({ of: i, level }: { of: Incident; level: Standing }
   const subject = i.handler ? 'Handler ' + i.handler : i.source ? 'Source ' + i.source : 'The installation'
   const impact = impactOf(i)
   const isClosed = i.closed_at !== undefined
-  const left = i.left ?? []
+  const left = i.left?.map(l => referenced(l, i)) ?? []
   return (
     <>
       <tr>
@@ -43,7 +44,7 @@ export function IncidentLine({ of: i, level }: { of: Incident; level: Standing }
           <Urgency of={level} />
         </td>
         <td class="subject">
-          <a href={pageOf(i)} title={subject}>
+          <a href={pageOf(referenced(i, i))} title={subject}>
             {subject}
           </a>
         </td>

@@ -10,7 +10,9 @@ import { ErrorBox } from '../lib/page'
 // the URL of an alert handler is a secret.
 export function useCopyable(deliveries: Array<Schemas['Delivery']>): Array<Schemas['Delivery']> {
   const handlers = useGet('/handlers').data?.items ?? []
-  return deliveries.filter(d => handlers.some(h => h.name === d.handler && !h.format))
+  return deliveries.filter(
+    d => d.deleted_handler === undefined && handlers.some(h => h.name === d.handler && !h.format)
+  )
 }
 
 // CurlDialog shows a delivery as a curl command. The server builds the command and quotes all untrusted text.

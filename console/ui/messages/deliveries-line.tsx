@@ -42,7 +42,7 @@ export function HandlersLine({ of: m }: { of: Schemas['Message'] }): JSX.Element
 }
 
 const Named = ({ of: d, withAnswer }: { of: Delivery; withAnswer: boolean }): JSX.Element => (
-  <a class="handler" href={link('/messages', { handler: d.handler })}>
+  <a class="handler" href={link('/messages', { handler: d.deleted_handler ?? d.handler })}>
     <Status of={d.status} label={d.handler} />
     {withAnswer && d.response_status ? <code title="Last response status">{d.response_status}</code> : null}
   </a>

@@ -93,8 +93,9 @@ export function DeliveryCard({
       <header>
         <Status of={d.status} />
         <h3>
-          <a href={link('/messages', { handler: d.handler })}>{d.handler}</a>
+          <a href={link('/messages', { handler: d.deleted_handler ?? d.handler })}>{d.handler}</a>
         </h3>
+        {d.deleted_handler === undefined ? null : <small>deleted handler</small>}
         {d.replay_no > 0 ? <small>replay {d.replay_no}</small> : null}
         {d.next_retry_time === undefined || d.status !== 'FAILED' ? null : (
           <small>
@@ -146,7 +147,7 @@ export function DeliveryCard({
           <b class="warn">
             Not attempted: {obstacles[hold.obstacle] ?? hold.obstacle}
             {hold.error === undefined ? '' : ` (${hold.error})`}{' '}
-            <a class="link" href={link('/handlers/' + d.handler)}>
+            <a class="link" href={link('/handlers/' + (d.deleted_handler ?? d.handler))}>
               Show the handler
             </a>
           </b>

@@ -71,10 +71,11 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
     },
     Escape: () => history.back()
   })
+  if (message.error?.problem.status === 404 && !/^[1-9]\d{0,17}$/.test(id)) return <NotANumber id={id} />
   if (message.data === undefined) return <LoadingPage title={'Message ' + id} of={message} />
   const { message: m, headers, deliveries, query: sent, id_derived: derived, different_from: first } = message.data
   const facts: Array<[string, JSX.Element] | undefined> = [
-    ['Source', <a href={link('/messages', { source: m.source })}>{m.source}</a>],
+    ['Source', <a href={link('/messages', { source: m.deleted_source ?? m.source })}>{m.source}</a>],
     [
       'Received',
       <>
@@ -168,7 +169,7 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
           <ErrorBox error={timeline.error} retry={timeline.reload} />
           <h2>Timeline</h2>
           {timeline.data === undefined ? null : (
-            <Timeline events={timeline.data.events} start={m.received_at} me={me} />
+            <Timeline events={timeline.data.events} deliveries={deliveries} start={m.received_at} me={me} />
           )}
           {timeline.data === undefined || timeline.data.not_routed.length === 0 ? null : (
             <details open={deliveries.length === 0}>
@@ -209,6 +210,21 @@ export function Message({ id, query, me }: { id: string; query: URLSearchParams;
     </>
   )
 }
+
+// NotANumber replaces the API's advice for an address that may have a provider's id.
+const NotANumber = ({ id }: { id: string }): JSX.Element => (
+  <>
+    <header class="top">
+      <h1>No such message</h1>
+    </header>
+    <p class="empty">
+      This address needs the number that inboxd gave the message.{' '}
+      <a class="link" href={link('/messages', { message_id: id })}>
+        Search for it as a provider’s id
+      </a>
+    </p>
+  </>
+)
 
 const Key = ({ name, value }: { name: string; value: string }): JSX.Element => (
   <span class="mono">

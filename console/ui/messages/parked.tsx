@@ -86,7 +86,7 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
               <span class="gap" />
               {me.may('operate') ? (
                 <>
-                  {h?.pull ? null : <Ping name={name} />}
+                  {h?.pull ? null : <Ping key={h?.updated_at} name={name} />}
                   {opened || (list.length === 1 && failed === undefined) ? null : (
                     <button
                       type="button"

@@ -3,7 +3,7 @@ import type { JSX } from 'view'
 import type { Schemas } from '../api'
 import { count } from '../lib/format'
 
-export type Risks = Pick<Schemas['JobPlan'], 'late' | 'may_overwrite' | 'may_repeat'>
+export type Risks = Pick<Schemas['JobPlan'], 'late' | 'may_overwrite' | 'may_repeat' | 'unsigned'>
 
 const mayRepeat = 'The app may have done the work, so a retry may repeat it.'
 
@@ -34,6 +34,12 @@ export function ReplayNotes({ of: risks = {}, at }: Props): JSX.Element {
         <p key={handler} class="warn">
           This includes {count(n)} {n === 1 ? 'event' : 'events'} that {handler} has parked as late, which can overwrite
           a newer state.
+        </p>
+      ))}
+      {risks.unsigned?.filter(isChosen).map(handler => (
+        <p key={'unsigned ' + handler} class="warn">
+          {handler} gets no new signature and no password of the provider for a message whose source was deleted or
+          isn’t one of its own. Its app may refuse that message.
         </p>
       ))}
       {risks.may_overwrite?.some(isChosen) ? (

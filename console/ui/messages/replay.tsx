@@ -38,13 +38,14 @@ async function preview(id: string, retried: string[], replayed: string[]): Promi
     retried.length > 0 ? (call('post', '/jobs', { body: job }) as Promise<Risks>) : undefined,
     replayed.length > 0 ? replay(id, { handlers: replayed, dry_run: true }) : undefined
   ])
-  return { ...ofRetry, may_overwrite: [...(ofRetry?.may_overwrite ?? []), ...(ofReplay?.may_overwrite ?? [])] }
+  const may_overwrite = [...(ofRetry?.may_overwrite ?? []), ...(ofReplay?.may_overwrite ?? [])]
+  return { ...ofRetry, may_overwrite, unsigned: ofReplay?.unsigned }
 }
 
 // choicesOf lists the handlers that the message can go to. If one of its own was deleted, or none subscribes to it,
 // that can be any.
 function choicesOf(deliveries: Delivery[], existing: string[], defaults: string[]): string[] {
-  const own = [...deliveries.map(d => d.handler), ...defaults]
+  const own = [...deliveries.map(d => d.deleted_handler ?? d.handler), ...defaults]
   const needsAnother = own.length === 0 || own.some(name => !existing.includes(name))
   return existing.filter(name => needsAnother || own.includes(name)).sort()
 }
@@ -55,7 +56,7 @@ export function ReplayDialog({ id, deliveries: latest, close, done }: Props): JS
   const [confirmed, setConfirmed] = useState<Delivery[]>()
   const deliveries = confirmed ?? latest
   // With these, a second click after a lost response sends nothing twice.
-  const [replay_nos] = useState(Object.fromEntries(latest.map(d => [d.handler, d.replay_no])))
+  const [replay_nos] = useState(Object.fromEntries(latest.map(d => [d.deleted_handler ?? d.handler, d.replay_no])))
   const withHost = useWithHost()
   const handlers = useGet('/handlers')
   // A failing delivery isn't FAILED during an attempt. The healthy handlers must not be selected then either.
@@ -66,7 +67,7 @@ export function ReplayDialog({ id, deliveries: latest, close, done }: Props): JS
 
   const [choices, setChoices] = useState<Record<string, boolean>>({})
   const rows = (names ?? []).map(handler => {
-    const d = deliveries.find(d => d.handler === handler)
+    const d = deliveries.find(d => d.handler === handler && d.deleted_handler === undefined)
     const status = d?.status ?? ''
     const failed = hasFailed(status)
     const late = failed && d?.last_error_class === 'late'

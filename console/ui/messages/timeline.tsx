@@ -76,8 +76,26 @@ function titleOf(e: Row): [title: string, before?: string] {
   return e.extra ? ['Extra attempt failed', 'at'] : (words[e.kind] ?? [capital(e.kind)])
 }
 
-export function Timeline({ events, start, me }: { events: Event[]; start: string; me: Me }): JSX.Element {
-  const [first, ...later] = fold(events.filter(e => e.kind !== 'claimed' || e === events.at(-1) || e.sent_size))
+// endings has the kind of the outcome that an operator's action leaves.
+const endings: Record<string, Event['kind']> = { 'delivery.done': 'done', 'delivery.discard': 'discarded' }
+
+// isResultOfAction reports whether an outcome only repeats the row of an action. The two share a commit, and so a time.
+const isResultOfAction = (e: Event, events: Event[]): boolean =>
+  events.some(
+    a => a.kind === 'acted' && endings[a.detail ?? ''] === e.kind && a.delivery === e.delivery && a.at === e.at
+  )
+
+interface Props {
+  events: Event[]
+  deliveries: Array<Schemas['Delivery']>
+  start: string
+  me: Me
+}
+
+export function Timeline({ events, deliveries, start, me }: Props): JSX.Element {
+  const isShown = (e: Event) => e.kind !== 'claimed' || e === events.at(-1) || e.sent_size
+  const [first, ...later] = fold(events.filter(e => isShown(e) && !isResultOfAction(e, events)))
+  const deleted = new Map(deliveries.map(d => [d.id, d.deleted_handler]))
   // Events of one commit are shown on one line.
   const same = later.filter(e => e.at === first?.at && (e.kind === 'verified' || e.kind === 'stored'))
   const shown =
@@ -95,13 +113,26 @@ export function Timeline({ events, start, me }: { events: Event[]; start: string
   return (
     <ol class="timeline">
       {shown.map((e, i) => (
-        <Entry key={i} of={e} me={me} after={i === 0 ? '' : '+' + pause(start, e.at)} />
+        <Entry
+          key={i}
+          of={e}
+          deleted={deleted.get(e.delivery ?? '')}
+          me={me}
+          after={i === 0 ? '' : '+' + pause(start, e.at)}
+        />
       ))}
     </ol>
   )
 }
 
-function Entry({ of: e, after, me }: { of: Row; after: string; me: Me }): JSX.Element {
+interface EntryProps {
+  of: Row
+  deleted: string | undefined // the reference of its handler, if that was deleted
+  after: string
+  me: Me
+}
+
+function Entry({ of: e, deleted, after, me }: EntryProps): JSX.Element {
   const [title, before = 'for'] = titleOf(e)
   const detail = [e.kind === 'routed' || e.kind === 'acted' ? '' : e.detail, e.reason].filter(Boolean).join(' ')
   return (
@@ -112,7 +143,7 @@ function Entry({ of: e, after, me }: { of: Row; after: string; me: Me }): JSX.El
         {e.handler === undefined ? null : (
           <>
             {` ${before} `}
-            <a href={link('/messages', { handler: e.handler })}>{e.handler}</a>
+            <a href={link('/messages', { handler: deleted ?? e.handler })}>{e.handler}</a>
           </>
         )}
         {e.actor === undefined ? null : ` by ${e.actor}`}

@@ -14,7 +14,8 @@ interface Props {
 }
 
 async function numbersOf({ of: r, period }: Props, signal: AbortSignal): Promise<string[]> {
-  const query = { ...period, source: r.source, refused_for: r.refused_for, held: r.held || undefined, limit: 500 }
+  const source = r.reference ?? r.source
+  const query = { ...period, source, refused_for: r.refused_for, held: r.held || undefined, limit: 500 }
   const numbers: string[] = []
   let cursor: string | undefined
   do {

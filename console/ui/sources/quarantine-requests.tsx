@@ -11,18 +11,16 @@ import { Columns } from '../lib/table'
 import { Time } from '../lib/time'
 import { fromBase64, Hex, Json } from '../messages/payload'
 import type { Me } from '../signin'
-import { Recheck } from './quarantine-verify'
+import { type Outcome, Recheck } from './quarantine-verify'
 import { reasonLabel } from './refusal-reasons'
 
-export function Requests({
-  items,
-  me,
-  changed
-}: {
-  items: Array<Schemas['Quarantined']>
+interface Actions {
   me: Me
   changed: () => void
-}): JSX.Element {
+  show: (outcome: Outcome | undefined) => void
+}
+
+export function Requests({ items, ...actions }: Actions & { items: Array<Schemas['Quarantined']> }): JSX.Element {
   const [open, setOpen] = useState('')
   return (
     <table class="list">
@@ -42,7 +40,8 @@ export function Requests({
                 </button>
               </td>
               <td>
-                <a href={link('/sources/' + r.source)}>{r.source}</a>
+                <a href={link('/sources/' + (r.deleted_source ?? r.source))}>{r.source}</a>
+                {r.deleted_source === undefined ? null : <small> deleted</small>}
               </td>
               <td>
                 <Time at={r.received_at} />
@@ -53,7 +52,7 @@ export function Requests({
             {open === r.id ? (
               <tr class="inside">
                 <td colSpan={5}>
-                  <RequestDetails of={r} me={me} changed={changed} />
+                  <RequestDetails of={r} {...actions} />
                 </td>
               </tr>
             ) : null}
@@ -76,22 +75,15 @@ function urls(text: string): string[] {
   }
 }
 
-function RequestDetails({
-  of: r,
-  me,
-  changed
-}: {
-  of: Schemas['Quarantined']
-  me: Me
-  changed: () => void
-}): JSX.Element {
+function RequestDetails({ of: r, me, changed, show }: Actions & { of: Schemas['Quarantined'] }): JSX.Element {
   const detail = useLoad(async signal => await call('get', '/quarantine/{id}', { path: { id: r.id }, signal }), r.id)
   const [ask, setAsk] = useState(false)
   if (detail.error?.problem.status === 404) return <p class="empty">This request is no longer in the quarantine.</p>
   if (detail.data === undefined) return detail.error ? <ErrorBox error={detail.error} /> : <Loading />
   const data = fromBase64(detail.data.decoded_body ?? detail.data.body)
   const text = new TextDecoder().decode(data)
-  const confirm = r.refused_for === 'needs_confirmation' ? urls(text) : []
+  const isDeleted = r.deleted_source !== undefined
+  const confirm = r.refused_for === 'needs_confirmation' && !isDeleted ? urls(text) : []
   return (
     <>
       {confirm.map(url => (
@@ -138,7 +130,9 @@ function RequestDetails({
       </div>
       {me.may('operate') ? (
         <footer class="acts">
-          {r.refused_for === 'needs_confirmation' ? null : <Recheck filter={{ ids: [r.id] }} done={changed} />}
+          {r.refused_for === 'needs_confirmation' || isDeleted ? null : (
+            <Recheck filter={{ ids: [r.id] }} requests={1} show={show} />
+          )}
           <button type="button" onClick={() => setAsk(true)}>
             Delete…
           </button>

@@ -1,6 +1,6 @@
 // Verifying refused requests again, and accepting them.
-import { type JSX, useState } from 'view'
-import type { ApiError, Schemas } from '../api'
+import { type JSX, useEffect, useRef, useState } from 'view'
+import { ApiError, type Schemas } from '../api'
 import { mayOverwrite } from '../health/action-texts'
 import { ActionDialog } from '../lib/action-dialog'
 import { count, plural, tallied } from '../lib/format'
@@ -14,30 +14,67 @@ interface Progress extends Totals {
   dry: boolean
 }
 
+// Outcome is how an acceptance has ended. The page shows it, because the card or row may be gone by then.
+export type Outcome = Totals | ApiError
+
+export function Accepted({ of: outcome }: { of: Outcome | undefined }): JSX.Element {
+  const failed = outcome instanceof ApiError
+  return (
+    <div>
+      <ErrorBox error={failed ? outcome : undefined} />
+      <div role="status">{outcome === undefined || failed ? null : <p class="good">{acceptedText(outcome)}</p>}</div>
+    </div>
+  )
+}
+
+function acceptedText(sum: Totals): string {
+  const accepted = tallied('request', [
+    [sum.genuine, 'were accepted'],
+    [sum.duplicate, 'of them had been stored before']
+  ])
+  return `${accepted || 'No request was accepted.'} ${uncountedText(sum)}`
+}
+
+interface Props {
+  filter: Schemas['QuarantineFilter']
+  requests: number // how many the filter selects now
+  show: (outcome: Outcome | undefined) => void
+}
+
 // Recheck verifies refused requests again with the current secrets and settings. It does a dry run first, and accepts
 // the requests when the user confirms.
-export function Recheck({ filter, done }: { filter: Schemas['QuarantineFilter']; done: () => void }): JSX.Element {
+export function Recheck({ filter, requests, show }: Props): JSX.Element {
   const [sum, setSum] = useState<Progress>()
   const [ask, setAsk] = useState(false)
   const [error, setError] = useState<ApiError>()
-  // A new secret or setting changes which requests pass. An open dialog keeps what it has counted.
-  useOutdated(() => {
-    if (sum?.done === true && sum.dry && !ask) setSum(undefined)
-  })
-  const run = async (dry: boolean, reason: string) => {
+  // An open dialog keeps what it has counted.
+  const forget = () => {
+    if (sum?.done === true && !ask) setSum(undefined)
+  }
+  useOutdated(forget) // a new secret or setting changes which requests pass
+  const earlier = useRef(requests)
+  useEffect(() => {
+    if (requests < earlier.current) forget() // a colleague has accepted or deleted some
+    earlier.current = requests
+  }, [requests])
+
+  const run = async (dry: boolean, reason = '') => {
     const selection = dry ? undefined : sum!.selection
     const progress = (totals: Totals) => setSum({ ...totals, done: false, dry })
     setError(undefined)
     progress(noTotals())
-    const totals = await verify({ filter, dry_run: dry, reason, selection }, progress)
-    setSum({ ...totals, done: true, dry })
-    if (!dry) done()
-  }
-  const start = (dry: boolean, reason = '') => {
-    run(dry, reason).catch((e: ApiError) => {
-      setError(e)
+    try {
+      return await verify({ filter, dry_run: dry, reason, selection }, progress)
+    } finally {
       setSum(undefined)
-    })
+    }
+  }
+  const check = () => {
+    run(true).then(totals => setSum({ ...totals, done: true, dry: true }), setError)
+  }
+  const accept = (reason: string) => {
+    show(undefined)
+    run(false, reason).then(show, show)
   }
   const rest = Object.entries(sum?.why ?? {}).map(([reason, n]) => `${count(n)} ${reasonLabel(reason).toLowerCase()}`)
   return (
@@ -47,36 +84,28 @@ export function Recheck({ filter, done }: { filter: Schemas['QuarantineFilter'];
           <>
             {sum.dry ? 'Verified' : 'Accepted'} {count(sum.dry ? sum.all : sum.genuine)}…
           </>
-        ) : sum.dry ? (
+        ) : (
           <span class={sum.genuine > 0 ? 'good' : ''} title={rest.join(', ')}>
             {passingText(sum)}
           </span>
-        ) : (
-          <span class="good">
-            {tallied('request', [
-              [sum.genuine, 'were accepted'],
-              [sum.duplicate, 'of them had been stored before']
-            ]) || 'No request was accepted.'}{' '}
-            {uncountedText(sum)}
-          </span>
         )}
       </span>
-      {sum?.done === true && sum.dry && sum.genuine > 0 ? (
+      {sum?.done === true && sum.genuine > 0 ? (
         <button type="button" class="primary" onClick={() => setAsk(true)}>
           Accept {count(sum.genuine)}…
         </button>
       ) : (
-        <button type="button" disabled={sum?.done === false} onClick={() => start(true)}>
+        <button type="button" disabled={sum?.done === false} onClick={check}>
           Verify again
         </button>
       )}
       <ErrorBox error={error} />
-      {ask ? (
+      {ask && sum !== undefined ? (
         <ActionDialog
-          title={`Accept ${plural(sum!.genuine, 'request')}?`}
-          act={`Accept ${count(sum!.genuine)}`}
+          title={`Accept ${plural(sum.genuine, 'request')}?`}
+          act={`Accept ${count(sum.genuine)}`}
           close={() => setAsk(false)}
-          onAct={async reason => start(false, reason)}
+          onAct={async reason => accept(reason)}
         >
           <p>
             They leave the quarantine, are stored with their original time of receipt, and go to the current

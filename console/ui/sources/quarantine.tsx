@@ -1,5 +1,5 @@
 // The quarantine page: refused requests, grouped by source and reason.
-import type { JSX } from 'view'
+import { type JSX, useEffect, useState } from 'view'
 import { call, type Schemas } from '../api'
 import { DialogButton } from '../lib/action-dialog'
 import { countPages } from '../lib/count-pages'
@@ -12,7 +12,7 @@ import { Time } from '../lib/time'
 import type { Me } from '../signin'
 import { DeleteGroup } from './quarantine-delete'
 import { Requests } from './quarantine-requests'
-import { Recheck } from './quarantine-verify'
+import { Accepted, type Outcome, Recheck } from './quarantine-verify'
 import { reasonLabel, secretReasons } from './refusal-reasons'
 import { ReplaceSecret } from './secrets'
 
@@ -49,6 +49,9 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
         : await countPages(page => call('get', '/quarantine', { query: { ...filter, ...page }, signal })),
     JSON.stringify([filter, list.data?.items[0]?.id])
   ).data
+  const [outcome, setOutcome] = useState<Outcome>()
+  useEffect(() => setOutcome(undefined), [JSON.stringify(filter)])
+  const verifiable = groups?.filter(r => !r.source_deleted) ?? []
   const chosen = Object.keys(shown).length > 0
   return (
     <>
@@ -56,14 +59,20 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
         <h1>Quarantine</h1>
         <p>Refused requests, kept for a limited time</p>
         <span class="gap" />
-        {me.may('operate') && (groups?.length ?? 0) > 1 ? (
-          <Recheck key={JSON.stringify(filter)} filter={chosen ? filter : { all: true }} done={reload} />
+        {me.may('operate') && (groups?.length ?? 0) > 1 && verifiable.length > 0 ? (
+          <Recheck
+            key={JSON.stringify(filter)}
+            filter={chosen ? filter : { all: true }}
+            requests={verifiable.reduce((n, r) => n + r.count.count, 0)}
+            show={setOutcome}
+          />
         ) : null}
       </header>
       <ErrorBox error={reasons.error} retry={reload} />
+      <Accepted of={outcome} />
       {groups?.length === 0 && !chosen ? (
         <div class="empty">
-          <h2>Nothing was refused</h2>
+          <h2>{outcome === undefined ? 'Nothing was refused' : 'The quarantine is empty'}</h2>
           <p>Requests with an invalid signature, timestamp or body appear here, with the reason.</p>
         </div>
       ) : (
@@ -71,11 +80,12 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
           <div class="reasons">
             {groups?.map(r => (
               <Reason
-                key={`${r.source} ${r.refused_for} ${r.held} ${filter.from} ${filter.to}`}
+                key={`${r.reference ?? r.source} ${r.refused_for} ${r.held} ${filter.from} ${filter.to}`}
                 of={r}
                 period={{ from: filter.from, to: filter.to }}
                 me={me}
                 done={reload}
+                show={setOutcome}
               />
             ))}
           </div>
@@ -107,7 +117,7 @@ export function Quarantine({ query, me }: { query: URLSearchParams; me: Me }): J
             ))}
           </header>
           <Listed of={list} none={`No ${cursor ? 'older ' : ''}refused requests match these filters.`}>
-            <Requests items={list.data?.items ?? []} me={me} changed={reload} />
+            <Requests items={list.data?.items ?? []} me={me} changed={reload} show={setOutcome} />
           </Listed>
           <Pagination path="/quarantine" filter={shown} cursor={cursor} next={list.data?.next} />
         </>
@@ -121,20 +131,24 @@ interface ReasonProps {
   period: { from: string | undefined; to: string | undefined }
   me: Me
   done: () => void
+  show: (outcome: Outcome | undefined) => void
 }
 
-function Reason({ of: r, period, me, done }: ReasonProps): JSX.Element {
-  const filter: Filter = { ...period, source: r.source, refused_for: r.refused_for, ...(r.held ? { held: true } : {}) }
-  const only = { ...period, source: r.source, refused_for: r.refused_for, held: r.held ? 'true' : undefined }
+function Reason({ of: r, period, me, done, show }: ReasonProps): JSX.Element {
+  const reference = r.reference ?? r.source
+  const source = r.source_deleted ? reference : r.source
+  const filter: Filter = { ...period, source: reference, refused_for: r.refused_for, ...(r.held ? { held: true } : {}) }
+  const only = { ...period, source, refused_for: r.refused_for, held: r.held ? 'true' : undefined }
   const confirm = r.refused_for === 'needs_confirmation'
   return (
-    <section class="group" aria-label={`${reasonLabel(r.refused_for)}, ${r.source}`}>
+    <section class="group" aria-label={`${reasonLabel(r.refused_for)}, ${source}`}>
       <header>
         <b class="sum">{count(r.count)}</b>
         <div class="main">
           <h2>
-            <a href={link('/quarantine', only)}>{reasonLabel(r.refused_for)}</a> <small>at</small>{' '}
-            <a href={link('/sources/' + r.source)}>{r.source}</a>
+            <a href={link('/quarantine', only)}>{reasonLabel(r.refused_for)}</a>{' '}
+            <small>{r.source_deleted ? 'at the deleted source' : 'at'}</small>{' '}
+            <a href={link('/sources/' + source)}>{r.source}</a>
           </h2>
           <p>{sentence(r.advice)}</p>
           <small>
@@ -143,18 +157,18 @@ function Reason({ of: r, period, me, done }: ReasonProps): JSX.Element {
           </small>
         </div>
         <div class="acts">
-          {me.may('admin') && secretReasons.includes(r.refused_for) ? (
+          {me.may('admin') && !r.source_deleted && secretReasons.includes(r.refused_for) ? (
             <DialogButton
               label="Replace the secret"
               dialog={close => <ReplaceSecret source={r.source} refused close={close} done={done} />}
             />
           ) : null}
-          {confirm ? (
+          {r.source_deleted ? null : confirm ? (
             <a class="button" href={link('/quarantine', only)}>
               See the URL
             </a>
           ) : me.may('operate') ? (
-            <Recheck filter={filter} done={done} />
+            <Recheck filter={filter} requests={r.count.count} show={show} />
           ) : null}
           {me.may('operate') ? (
             <DialogButton

@@ -23,10 +23,11 @@ const words: Record<string, string> = {
   different_body: 'Known id with a different body, query, path or type',
   source_disabled: 'The source was disabled',
   repeated: 'Probably a retry of an accepted request',
+  source_deleted: 'The source was deleted',
   refused: 'Can’t be stored'
 }
 
-export const reasonLabel = (reason: string): string => words[reason] ?? reason
+export const reasonLabel = (reason: string): string => (Object.hasOwn(words, reason) ? words[reason]! : reason)
 
 // reasonInBrief words a finding's reason. A finding also counts requests that never reach the quarantine. Most of their
 // reasons have no label, and too_large then also means the body limit.

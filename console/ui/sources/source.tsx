@@ -1,5 +1,5 @@
 // The page of one source: its health and findings, above the tabs for its activity and its settings.
-import { type JSX, useState } from 'view'
+import { Fragment, type JSX, useEffect, useState } from 'view'
 import { call, type Schemas } from '../api'
 import { DeleteSection } from '../delete'
 import { subscribes } from '../handlers/handlers'
@@ -32,6 +32,7 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
   const s = source.data
   const provider = useProvider(s)
   const [tested, setTested] = useState<Schemas['SourceTested']>()
+  useEffect(() => setTested(undefined), [s?.updated_at]) // the test says nothing about other secrets or settings
   if (s === undefined) return <LoadingOrDeleted kind="source" name={name} of={source} />
   const takers = handlers.data?.items.filter(h => subscribes(h, name)).map(h => h.name) ?? []
   const requests = s.provider !== 'outbox' && s.queue === ''
@@ -73,8 +74,9 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
       ) : null}
     </>
   )
+  // The key closes the forms and dialogs if another source takes the name.
   return (
-    <>
+    <Fragment key={s.created_at}>
       <Crumbs list="sources" />
       <header class="top">
         <h1>{name}</h1>
@@ -103,7 +105,7 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
         activity={<SourceActivity source={s} requests={requests} takers={takers} me={me} />}
         settings={settings}
       />
-    </>
+    </Fragment>
   )
 }
 

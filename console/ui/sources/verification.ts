@@ -7,6 +7,7 @@ export interface Totals {
   genuine: number
   duplicate: number
   uncounted: number // they pass, but the dry run hadn't counted them
+  leftOut: number // only a filter with their reason or their numbers verifies them
   why: Record<string, number> // the others, by the reason of their refusal
   selection: string | undefined // after a dry run: binds the verification to the genuine ones
 }
@@ -16,9 +17,13 @@ export const noTotals = (): Totals => ({
   genuine: 0,
   duplicate: 0,
   uncounted: 0,
+  leftOut: 0,
   why: {},
   selection: undefined
 })
+
+// The API verifies these only if the filter asks for them, because they may be unwanted although they are genuine.
+const onlyIfAsked = ['source_disabled', 'different_body']
 
 // verify calls progress after each page but the last.
 export async function verify(
@@ -27,10 +32,15 @@ export async function verify(
 ): Promise<Totals> {
   const sum = noTotals()
   const selections: string[] = []
+  const isAsked = request.filter.ids !== undefined || request.filter.refused_for !== undefined
   let cursor: string | undefined
   do {
     const page = await call('post', '/quarantine/verify', { body: { ...request, limit: 100, cursor } })
-    for (const { genuine, duplicate, refused_for: reason = '' } of page.items) {
+    for (const { genuine, duplicate, request: stored, refused_for: reason = '' } of page.items) {
+      if (!isAsked && onlyIfAsked.includes(stored.refused_for)) {
+        sum.leftOut++
+        continue
+      }
       sum.all++
       if (genuine) sum.genuine++
       else if (reason === 'not_counted') sum.uncounted++
@@ -45,10 +55,18 @@ export async function verify(
 }
 
 // passingText reports a dry run.
-export const passingText = (sum: Totals): string =>
-  sum.genuine > 0
-    ? `${count(sum.genuine)} of ${plural(sum.all, 'request')} would be accepted.`
-    : tallied('request', [[sum.all, 'are still refused']]) || 'No request matches.'
+export function passingText(sum: Totals): string {
+  const verdict =
+    sum.genuine > 0
+      ? `${count(sum.genuine)} of ${plural(sum.all, 'request')} would be accepted.`
+      : tallied('request', [[sum.all, 'are still refused']])
+  return `${verdict} ${leftOutText(sum)}`.trim() || 'No request matches.'
+}
+
+export function leftOutText({ leftOut }: Totals): string {
+  const why = 'Those of a disabled source, or with a known id, are verified only on their own card in the quarantine.'
+  return leftOut === 0 ? '' : `${tallied('request', [[leftOut, 'were left out']])} ${why}`
+}
 
 export const uncountedText = (sum: Totals): string =>
   tallied('request', [[sum.uncounted, 'passed only after the count, and stayed in the quarantine']])

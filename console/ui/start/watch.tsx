@@ -11,7 +11,7 @@ import { useList } from '../lib/scan'
 import { Mark, MessageStatus } from '../lib/status'
 import { Time } from '../lib/time'
 import { Tested } from '../sources/provider'
-import { Recheck } from '../sources/quarantine-verify'
+import { Accepted, type Outcome, Recheck } from '../sources/quarantine-verify'
 import { secretReasons } from '../sources/refusal-reasons'
 import { ReplaceSecret } from '../sources/secrets'
 
@@ -48,6 +48,7 @@ export function WatchStep({
   const [tested, setTested] = useState<Schemas['SourceTested']>()
   const [error, setError] = useState<ApiError>()
   const [busy, setBusy] = useState(false)
+  const [outcome, setOutcome] = useState<Outcome>()
   const [ask, setAsk] = useState(false)
   const messages = came.data?.items ?? []
   const reasons = refused.data?.items ?? []
@@ -88,7 +89,11 @@ export function WatchStep({
               </button>
             ) : null}
             {r.refused_for === 'needs_confirmation' ? null : (
-              <Recheck filter={{ source: name, refused_for: r.refused_for }} done={reload} />
+              <Recheck
+                filter={{ source: name, refused_for: r.refused_for }}
+                requests={r.count.count}
+                show={setOutcome}
+              />
             )}
             <a class="button" href={link('/quarantine', { source: name, refused_for: r.refused_for })}>
               See it
@@ -96,6 +101,7 @@ export function WatchStep({
           </div>
         </div>
       ))}
+      <Accepted of={outcome} />
       {tested?.result === 'refused' ? <Tested of={tested} /> : null}
       <ErrorBox error={error} />
       {problem === undefined ? null : <p class="trouble">{problem}</p>}
@@ -162,7 +168,15 @@ export function WatchStep({
         </p>
       )}
       {ask ? (
-        <ReplaceSecret source={name} refused={reasons.length > 0} close={() => setAsk(false)} done={reload} />
+        <ReplaceSecret
+          source={name}
+          refused={reasons.length > 0}
+          close={() => setAsk(false)}
+          done={() => {
+            setTested(undefined) // it was about the former secret
+            reload()
+          }}
+        />
       ) : null}
     </div>
   )
