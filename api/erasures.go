@@ -128,7 +128,7 @@ func (s *server) planErasure(
 		}
 		_, err = fmt.Sscanf(position, format, &from.InMessages, &from.After)
 		if err != nil || from.After <= 0 || from.After == math.MaxInt64 {
-			return ErasureReport{}, badCursor("isn't a valid cursor; use the next value of the previous page")
+			return ErasureReport{}, badCursor(unknownCursor)
 		}
 	}
 	end, err := s.beginSearch(ctx)

@@ -263,7 +263,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
                     <Matched of={m.match} />
                   </td>
                   <td class="name">
-                    <a href={link('/messages', { source: m.source })}>{m.source}</a>
+                    <a href={link('/messages', { source: m.deleted_source ?? m.source })}>{m.source}</a>
                   </td>
                   <td class="to">
                     <HandlersLine of={m} />
