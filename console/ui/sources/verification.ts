@@ -37,7 +37,7 @@ export async function verify(
   do {
     const page = await call('post', '/quarantine/verify', { body: { ...request, limit: 100, cursor } })
     for (const { genuine, duplicate, request: stored, refused_for: reason = '' } of page.items) {
-      if (!isAsked && onlyIfAsked.includes(stored.refused_for)) {
+      if (reason === 'repeated' || (!isAsked && onlyIfAsked.includes(stored.refused_for))) {
         sum.leftOut++
         continue
       }
@@ -64,7 +64,7 @@ export function passingText(sum: Totals): string {
 }
 
 export function leftOutText({ leftOut }: Totals): string {
-  const why = 'Those of a disabled source, or with a known id, are verified only on their own card in the quarantine.'
+  const why = 'Retries, known ids and requests of a disabled source are verified only on their own card.'
   return leftOut === 0 ? '' : `${tallied('request', [[leftOut, 'were left out']])} ${why}`
 }
 
