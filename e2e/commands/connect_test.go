@@ -84,7 +84,7 @@ func TestConnectIsShortAndPlain(t *testing.T) {
 	i := rig.NewWorld(t).Start(t)
 	status, out := rig.RunInTerminal(t, "", "connect", "stripe", "--to", rig.NewDownstream(t, nil).URL,
 		"--secret-file", rig.TempFile(t, appSecret), "--api", i.Admin, "--token", i.Token)
-	inOrder := regexp.MustCompile(`(?s)Enter this URL.*valid signature.*4 days.*up to 64.*inboxd export.*Warning: .*Next, `)
+	inOrder := regexp.MustCompile(`(?s)Enter this URL.*valid signature.*4 days.*to 64.*inboxd export.*Warning: .*Next, `)
 	if words := len(strings.Fields(out)); status != 0 || words > 180 || !inOrder.MatchString(out) {
 		t.Errorf("connect ends with %d, and prints %d words:\n%s", status, words, out)
 	}

@@ -15,18 +15,18 @@ import (
 // ConnectCommand is `inboxd connect`.
 type ConnectCommand struct {
 	cli.RemoteFlags
-	Provider   string            `arg:"" help:"Provider for which your app was written, such as stripe. See inboxd providers list."`
-	AppURL     string            `name:"to" required:"" type:"url" placeholder:"URL" help:"URL at which your app takes the provider's webhooks."`
-	SecretFile []string          `placeholder:"F" help:"File with the provider's secret, which your app also has; - reads standard input. You can add the secret later."`
-	Name       string            `placeholder:"NAME" help:"Name of the source and the handler. The default is the provider's."`
-	Source     string            `placeholder:"NAME" help:"Existing source, to which only a handler is added, such as for a second app."`
-	Variant    *string           `placeholder:"V" help:"Kind of webhook, if inboxd providers show lists several. The default is the recommended one."`
-	Settings   string            `placeholder:"JSON" help:"Settings that the provider requires, as a JSON object."`
-	KeepPath   *bool             `help:"Accept a further path, such as a payment's id, and append it to --to."`
-	APIKeyFile string            `placeholder:"F" help:"File with the provider's API key, with which inboxd checks for events that never arrived."`
-	APIConfig  map[string]string `mapsep:"none" placeholder:"NAME=VALUE" help:"A value that the check for missing events needs besides the API key."`
+	Provider    string            `arg:"" help:"Provider for which your app was written, such as stripe. See inboxd providers list."`
+	AppURL      string            `name:"to" required:"" type:"url" placeholder:"URL" help:"URL at which your app takes the provider's webhooks."`
+	SecretFile  []string          `placeholder:"F" help:"File with the provider's secret, which your app also has; - reads standard input. You can add the secret later."`
+	Name        string            `placeholder:"NAME" help:"Name of the source and the handler. The default is the provider's."`
+	Source      string            `placeholder:"NAME" help:"Existing source, to which only a handler is added, such as for a second app."`
+	Variant     *string           `placeholder:"V" help:"Kind of webhook, if inboxd providers show lists several. The default is the recommended one."`
+	Settings    string            `placeholder:"JSON" help:"Settings that the provider requires, as a JSON object."`
+	KeepPath    *bool             `help:"Accept a further path, such as a payment's id, and append it to --to."`
+	APIKeyFile  string            `placeholder:"F" help:"File with the provider's API key, with which inboxd checks for events that never arrived."`
+	APIConfig   map[string]string `mapsep:"none" placeholder:"NAME=VALUE" help:"A value that the check for missing events needs besides the API key."`
+	Concurrency *int              `placeholder:"N" help:"Hard limit of concurrent requests from each instance."`
 
-	Concurrency    *int `placeholder:"N" help:"Hard limit of concurrent requests from each instance to your app."`
 	MaxConcurrency *int `placeholder:"N" help:"Let that rise up to N in a backlog. By default, 10 rise to 64."`
 
 	DryRun bool `help:"Create nothing, and print the YAML for inboxd apply, without secrets."`

@@ -390,7 +390,8 @@ func (in *installation) rested() (list []retries.Delivery) {
 		for i := range l.Deliveries {
 			d := &l.Deliveries[i]
 			idle := !d.FirstFailed.IsZero() && !d.Woken && (!l.inSeries() || l.plan.Head != d.ID)
-			if idle && d.GetsExtraAttempts() && d.LastFailed.Before(before) && d.AskedUntil.Before(before) && d.MayWake(&in.handler, now) {
+			hasRested := d.LastFailed.Before(before) && d.AskedUntil.Before(before)
+			if idle && hasRested && d.GetsExtraAttempts() && d.MayWake(&in.handler, now) {
 				list = append(list, *d)
 			}
 		}
