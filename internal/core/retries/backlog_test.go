@@ -13,6 +13,8 @@ import (
 
 // busyApp takes about 200 ms. Its zero value has no limits.
 type busyApp struct {
+	arrivedEvery time.Duration // the time between two messages of the backlog
+
 	takes             time.Duration
 	uneven            bool // the times are distributed exponentially
 	ignored, rejected float64
@@ -74,6 +76,7 @@ func (b *backlogRun) fill(s *sender) {
 		s.inFlight++
 		request := s.rise.Send(&b.settings, b.time())
 		result := b.answer()
+		result.ReceivedAt = epoch.Add(time.Duration(b.accepted) * b.app.arrivedEvery)
 		b.after(result.Duration, func() {
 			b.count(result)
 			s.limit.Observe(&b.settings, result, s.inFlight > 1, b.time())

@@ -73,8 +73,9 @@
 //	0:08  After a further round they reach 64, and stay during the cool-down.   ramp_up.go
 //	1:00  The slots return to 10, and everything begins again.                  rise.go
 //
-// Three things can end a ramp-up early:
+// Four things can end a ramp-up early:
 //
+//   - If the app already gets a backlog faster than the provider has sent it, no slots are added (pace.go).
 //   - If the answers get slower, the latest doubling is undone, and the cool-down begins (ramp_up.go).
 //   - If requests in added slots fail or hang, the slots return to 10. For 15 minutes, they may then reach only half of
 //     the number that was too high. That is a setback (failure_score.go, rise.go).

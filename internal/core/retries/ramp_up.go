@@ -17,6 +17,10 @@ const (
 	// that have become free.
 	coolDownAnswers = 150
 	coolDownTime    = time.Minute
+
+	// catchUpRounds is how many rounds must catch up before the ramp-up ends. With fewer, the retry of one old message
+	// could end it in a burst. With more, the baseline would be older.
+	catchUpRounds = 5
 )
 
 // rampUp is one cycle of a Rise. It measures the baseline with the handler's concurrency, doubles the slots after each
@@ -25,6 +29,7 @@ type rampUp struct {
 	slots    int // the present number; 0 while the handler's concurrency applies
 	target   int // what the present doubling is to reach; 0 if there is none
 	lastGood int // the slots before that doubling; 0 for the concurrency
+	caughtUp int // the rounds in which the handler was catching up
 
 	baseline, current round
 	coolDownUntil     time.Time      // zero until the cool-down begins
@@ -62,6 +67,12 @@ func (u *rampUp) judge(slots slotRange, oldest Request, now time.Time) {
 		return
 	case slots.present >= slots.most || !u.coolDownUntil.IsZero():
 		u.coolDown(now)
+	case u.current.pace.isCatchingUp():
+		u.obstacle = tally.CatchingUp
+		u.caughtUp++
+		if risen && u.caughtUp >= catchUpRounds {
+			u.coolDown(now)
+		}
 	case risen:
 		u.lastGood = slots.present
 		u.target = min(2*slots.present, slots.most)

@@ -133,7 +133,7 @@ func (r *Rise) Observe(h *inbox.Handler, request Request, result *inbox.Result, 
 		return r.abortRampUp(MoreFailures, request, now)
 	}
 	if r.ramp.current.includes(request) {
-		r.ramp.current.add(result)
+		r.ramp.current.add(result, now)
 		r.ramp.judge(slotRange{concurrency: h.Concurrency, present: slots, most: r.maxSlots(h, now)}, oldest, now)
 	}
 	return ""

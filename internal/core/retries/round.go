@@ -40,11 +40,12 @@ type round struct {
 	since            time.Time // requests that were sent earlier don't count
 	accepted, failed int
 	sum, squares     float64 // of the durations of the accepted requests
+	pace             pace
 }
 
 func (r *round) includes(request Request) bool { return !request.sentAt.Before(r.since) }
 
-func (r *round) add(result *inbox.Result) {
+func (r *round) add(result *inbox.Result, now time.Time) {
 	if result.Verdict != inbox.VerdictDone {
 		r.failed++
 		return
@@ -53,6 +54,7 @@ func (r *round) add(result *inbox.Result) {
 	r.accepted++
 	r.sum += took
 	r.squares += took * took
+	r.pace.add(result.ReceivedAt, now)
 }
 
 func (r *round) mean() time.Duration { return time.Duration(r.sum / float64(max(r.accepted, 1))) }

@@ -44,11 +44,12 @@ type Obstacle string
 
 // The obstacles.
 const (
-	SlotsUnused Obstacle = "unused"    // the present slots aren't all in use
-	Throttled   Obstacle = "throttled" // the handler has answered 429
-	Failures    Obstacle = "failures"  // many requests have failed, or more than before a rise
-	SlowRequest Obstacle = "slow"      // a request has taken over a third of the timeout
-	SlowerRisen Obstacle = "slower"    // the answers have slowed down with more slots
+	SlotsUnused Obstacle = "unused"      // the present slots aren't all in use
+	Throttled   Obstacle = "throttled"   // the handler has answered 429
+	Failures    Obstacle = "failures"    // many requests have failed, or more than before a rise
+	SlowRequest Obstacle = "slow"        // a request has taken over a third of the timeout
+	SlowerRisen Obstacle = "slower"      // the answers have slowed down with more slots
+	CatchingUp  Obstacle = "catching_up" // the handler gets a backlog faster than its messages have arrived
 )
 
 // Task has the latest results of a running background task.

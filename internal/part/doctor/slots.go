@@ -67,6 +67,8 @@ func explainObstacle(h *inbox.Handler, obstacle tally.Obstacle) string {
 			"Fix that, or raise its timeout or concurrency.", rounded(h.Timeout/3))
 	case tally.SlowerRisen:
 		return "Its answers slowed down with more slots, so a higher maximum wouldn't help. Give the app more workers."
+	case tally.CatchingUp:
+		return "It already gets the messages faster than they have arrived. To go faster, raise its concurrency."
 	default: // from another release
 		return "They stay low for the reason " + string(obstacle) + "."
 	}

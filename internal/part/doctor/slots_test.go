@@ -21,6 +21,7 @@ func TestAdviceOnRisingSlots(t *testing.T) {
 		"at the maximum":           {[]tally.Rise{full}, "64 of at most 64 slots at 1 instance", raise},
 		"another instance idles":   {[]tally.Rise{unused, full}, "10 to 64 of at most 64 slots at 2 instances", raise},
 		"another instance got 429": {[]tally.Rise{full, {Slots: 10, Obstacle: tally.Throttled}}, "answered 429", ""},
+		"an old backlog":           {[]tally.Rise{{Slots: 10, Obstacle: tally.CatchingUp}}, "raise its concurrency", ""},
 		"slower answers":           {[]tally.Rise{{Slots: 20, Obstacle: tally.SlowerRisen}}, "slowed down", ""},
 		"a slow request":           {[]tally.Rise{{Slots: 10, Obstacle: tally.SlowRequest}}, "over 10 s", ""},
 		"unused":                   {[]tally.Rise{unused}, "aren't all in use", ""},
