@@ -137,8 +137,8 @@ func (p *Processor) applyPolicy(
 	return nil
 }
 
-// observeReport sets the result's OthersFail. Another instance may have handed the delivery out, so that is decided
-// only now.
+// observeReport sets the result's OthersFail. Another instance may have handed the delivery out, so the acceptances
+// count up to the report.
 func (p *Processor) observeReport(h *inbox.Handler, r *inbox.Result) {
 	p.mu.Lock()
 	state := p.handlers[h.ID]
@@ -149,9 +149,7 @@ func (p *Processor) observeReport(h *inbox.Handler, r *inbox.Result) {
 
 	state.limitMu.Lock()
 	defer state.limitMu.Unlock()
-	now := time.Now()
-	r.OthersFail = state.outage.OthersFail(&r.Claim, now.Add(-r.Duration))
-	state.outage.Observe(r, now)
+	state.outage.Observe(r, state.outage.LastAccepted(), time.Now())
 }
 
 // countReported updates the metrics and the handler's health, and returns the deliveries whose claim was lost. A

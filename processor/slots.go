@@ -39,33 +39,32 @@ func (p *Processor) send(ctx context.Context, b *batch, c inbox.Claim, m *inbox.
 	h := b.snapshot.Handler(c.Handler)
 	state := b.states[c.Handler]
 
-	othersFail := state.othersFail(&c)
-	request := state.begin(h)
+	request, accepted := state.begin(h)
 	result := p.forward(ctx, h, b.sourceName(c), c, m)
-	result.OthersFail = othersFail
-	if setback := state.observe(h, request, &result); setback != "" {
+	if setback := state.observe(h, request, accepted, &result); setback != "" {
 		p.cfg.Logger.Info().Str("handler", h.Name).Str("reason", string(setback)).
 			Msg("a handler's slots stay below its max_concurrency for 15 minutes")
 	}
 	return result
 }
 
-func (s *handlerState) othersFail(c *inbox.Claim) bool {
-	s.limitMu.Lock()
-	defer s.limitMu.Unlock()
-	return s.outage.OthersFail(c, time.Now())
-}
-
-func (s *handlerState) begin(h *inbox.Handler) retries.Request {
-	if !rises(h) {
-		return retries.Request{}
+// begin returns what observe needs to know of the time before an attempt.
+func (s *handlerState) begin(h *inbox.Handler) (request retries.Request, accepted time.Time) {
+	if !h.PassRejected {
+		return request, accepted
 	}
+
 	s.limitMu.Lock()
 	defer s.limitMu.Unlock()
-	return s.rise.Send(h, time.Now())
+	if rises(h) {
+		request = s.rise.Send(h, time.Now())
+	}
+	return request, s.outage.LastAccepted()
 }
 
-func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inbox.Result) retries.Setback {
+func (s *handlerState) observe(
+	h *inbox.Handler, request retries.Request, accepted time.Time, r *inbox.Result,
+) retries.Setback {
 	if !h.PassRejected {
 		return ""
 	}
@@ -74,7 +73,7 @@ func (s *handlerState) observe(h *inbox.Handler, request retries.Request, r *inb
 	defer s.limitMu.Unlock()
 
 	now := time.Now()
-	s.outage.Observe(r, now)
+	s.outage.Observe(r, accepted, now)
 	if r.Verdict != inbox.VerdictRelease {
 		// While a slot waits for memory, the pace of the answers is inboxd's, and not the handler's.
 		lacksMemory := r.Verdict == inbox.VerdictDone && len(s.loadTurn) > 0

@@ -59,6 +59,9 @@ type Claim struct {
 	// WasExcused is true if attempts have failed, but all were Result.Excused.
 	WasExcused bool
 
+	// WasWidespread is true if the latest attempt was rejected with Result.OthersFail.
+	WasWidespread bool
+
 	// Behind is how many deliveries waited behind this one in its lane, at least. It is 0 if they weren't counted.
 	Behind int
 

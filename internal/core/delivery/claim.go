@@ -43,11 +43,11 @@ const claimReadyRows = `, claimed AS (
     FROM ready AS r WHERE d.id = ANY (ARRAY [r.id]) AND d.handler_id = r.handler_id
     RETURNING d.id, d.handler_id, d.source_id, d.received_at, d.next_retry_time, d.retry_count,
               d.max_retry_count, d.replay_no, d.claim_seq, d.ordering_key, ` + isEarly + ` AS early, d.probe_until,
-              d.first_failed_at, d.excused, d.repair
+              d.first_failed_at, d.excused, d.repair, d.last_failure
 )
 SELECT now(), id, handler_id, source_id, received_at, next_retry_time, retry_count, max_retry_count, replay_no,
        claim_seq, ordering_key, (SELECT installation FROM snapshot_version WHERE one), early IS TRUE, probe_until,
-       coalesce(first_failed_at, now()), ` + pg.WasExcused + `, repair IS TRUE, `
+       coalesce(first_failed_at, now()), ` + pg.WasExcused + `, ` + wasWidespread + `, repair IS TRUE, `
 
 const fromClaimed = `
 FROM (SELECT) AS one LEFT JOIN claimed AS d ON true
@@ -154,12 +154,13 @@ func (found *claimRows) read(rows pgx.Rows) error {
 		installation                       string
 		failingSince                       time.Time
 		early, wasExcused, repair          bool
+		wasWidespread                      bool
 		behind                             int
 	)
 
 	_, err := pgx.ForEachRow(rows, []any{
 		&found.now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,
-		&installation, &early, &probeUntil, &failingSince, &wasExcused, &repair, &behind,
+		&installation, &early, &probeUntil, &failingSince, &wasExcused, &wasWidespread, &repair, &behind,
 	}, func() error {
 		if id != nil {
 			found.claims = append(found.claims, inbox.Claim{
@@ -167,7 +168,8 @@ func (found *claimRows) read(rows pgx.Rows) error {
 				ClaimSeq: *seq, ReceivedAt: *received, NextRetryTime: *due, RetryCount: *retryCount,
 				MaxRetryCount: *maxRetryCount, ReplayNo: *replays, Installation: installation, Early: early,
 				ProbeUntil: pg.OrZero(probeUntil), OrderingKey: pg.OrZero(orderingKey),
-				FailingFor: found.now.Sub(failingSince), WasExcused: wasExcused, Behind: behind, Repair: repair,
+				FailingFor: found.now.Sub(failingSince), WasExcused: wasExcused, WasWidespread: wasWidespread,
+				Behind: behind, Repair: repair,
 			})
 		}
 		return nil

@@ -21,7 +21,7 @@ FROM unnest((SELECT @ids::bigint[]), (SELECT @handlers::bigint[]), (SELECT @toke
 CROSS JOIN LATERAL (
     SELECT id, handler_id, claim_token, source_id, claim_seq, replay_no, retry_count, max_retry_count, received_at,
            claimed_at, coalesce(ordering_key, ''), ` + isEarly + `, probe_until, coalesce(first_failed_at, claimed_at),
-           repair IS TRUE
+           repair IS TRUE, ` + wasWidespread + `
     FROM delivery AS d WHERE id = r.id AND handler_id = r.handler_id LIMIT 1
 ) AS d
 WHERE d.claim_token = r.token`
@@ -62,7 +62,7 @@ func (s *Store) Claims(
 			_, err := pgx.ForEachRow(rows, []any{
 				&now, &c.Message, &c.Handler, &token, &c.SourceID, &c.ClaimSeq, &c.ReplayNo, &c.RetryCount,
 				&c.MaxRetryCount, &c.ReceivedAt, &c.ClaimedAt, &c.OrderingKey, &c.Early, pg.Nullable(&c.ProbeUntil),
-				&failingSince, &c.Repair,
+				&failingSince, &c.Repair, &c.WasWidespread,
 			}, func() error {
 				c.FailingFor = c.ClaimedAt.Sub(failingSince)
 				return add()

@@ -13,6 +13,8 @@ import (
 // isEarly is true of a delivery d whose next or current attempt comes before its retry is due.
 const isEarly = `(d.resume_at IS NOT NULL)`
 
+const wasWidespread = `(last_failure = '` + string(retries.Widespread) + `') IS TRUE`
+
 const failureParks = `r.permanent OR d.retry_count >= d.max_retry_count AND NOT r.uncounted AND NOT ` + isEarly
 
 // retryTime is that of the next regular attempt, which an early one doesn't change.

@@ -144,7 +144,7 @@ func (a *passingApp) answer(c inbox.Claim) inbox.Result {
 	name, r := a.names[c.Message], storetest.Failed(c)
 	a.runs[name]++
 	r.Uncounted = a.breakerOpen
-	r.OthersFail = a.othersFail
+	r.OthersFail = a.othersFail || c.WasWidespread
 	r.Delay = max(a.backoff.Delay(c.RetryCount), a.askedFor)
 	switch {
 	case a.outage < 0:

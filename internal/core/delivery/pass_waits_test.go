@@ -45,6 +45,7 @@ func TestWhatHoldsUpAKey(t *testing.T) {
 		a := newConnectedApp(t)
 		a.othersFail = true
 		a.send("a1! a2")
+		a.othersFail = false
 		a.wait(35 * time.Second)
 		a.want("")
 		a.wait(10 * time.Second)
@@ -66,13 +67,25 @@ func TestFewRetriesGetNoExtraAttempts(t *testing.T) {
 			t.Errorf("the attempts are %v, want one of each", a.runs)
 		}
 	})
-	t.Run("a breaker closes", func(t *testing.T) {
+	t.Run("except after a refused connection", func(t *testing.T) {
 		a := newConnectedApp(t)
 		a.maxRetries = 1
 		a.backoff.Base = 10 * time.Minute
 		a.outage = -1
+		a.send("a1 a2")
+		a.wait(2 * time.Minute)
+		a.outage = 0
+		a.wait(time.Minute)
+		a.want("a1 a2")
+	})
+	t.Run("a breaker closes", func(t *testing.T) {
+		a := newConnectedApp(t)
+		a.maxRetries = 1
+		a.backoff.Base = 10 * time.Minute
+		a.outage = 502
 		a.send("-1!")
 		a.outage = 0
+		a.Exec(t, ageRows, time.Minute)
 		if _, err := a.Hasten(t.Context(), a.HandlerID, inbox.Place{}, nil, 10); err != nil {
 			t.Fatal(err)
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 // wakeDeliveries makes failed deliveries due now, or after their lane's spacing. With pass_rejected, the attempt is an
-// early one, unless the delivery has few retries. One that waits in its lane is only marked, and the lane is reviewed.
+// early one, unless few retries rule that out. One that waits in its lane is only marked, and the lane is reviewed.
 const wakeDeliveries = `
 WITH chosen AS MATERIALIZED (
     SELECT d.* FROM unnest((SELECT @ids::bigint[]), (SELECT @seqs::bigint[])) AS g (id, claim_seq)
@@ -32,7 +32,8 @@ WITH chosen AS MATERIALIZED (
 ), marked AS (` + markLanes + `
 ), locked AS MATERIALIZED (
     SELECT d.id, d.handler_id,
-           (SELECT pass_rejected FROM handler WHERE id = @handler) AND d.max_retry_count >= @fewest AS early,
+           (SELECT pass_rejected FROM handler WHERE id = @handler)
+               AND (d.max_retry_count >= @fewest OR (d.last_failure = @unreachable) IS TRUE) AS early,
            greatest(now(), ` + pg.SpacedUntil + `) AS due
     FROM (SELECT id, status FROM chosen WHERE status = 'FAILED' UNION SELECT id, 'WAITING' FROM lanes) AS w
     CROSS JOIN LATERAL (
@@ -62,7 +63,8 @@ func wake(ctx context.Context, pool pg.Pool, handler int64, rows []ruleRow) (n i
 	err = pg.KeepPlans(ctx, pool, func(batch *pgx.Batch) {
 		batch.Queue(wakeDeliveries, pgx.StrictNamedArgs{
 			"handler": handler, "ids": pg.Column(rows, func(r *ruleRow) int64 { return r.ID }),
-			"seqs": pg.Column(rows, func(r *ruleRow) int64 { return r.claimSeq }), "fewest": retries.FewestForExtra,
+			"seqs":   pg.Column(rows, func(r *ruleRow) int64 { return r.claimSeq }),
+			"fewest": retries.FewestForExtra, "unreachable": string(retries.Unreachable),
 		}).Exec(func(tag pgconn.CommandTag) error {
 			n = int(tag.RowsAffected())
 			return nil

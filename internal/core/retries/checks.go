@@ -90,7 +90,7 @@ func (l *Lane) addCheck(h *Handler, d *Delivery, b *barrier, now time.Time) {
 // isPutOff reports whether d can't be checked soon, for a reason that concerns only itself: the handler has named a
 // time for it, or it has few retries. An attempt that is due just after the grace period still serves as its check.
 func (l *Lane) isPutOff(h *Handler, d *Delivery, now time.Time) bool {
-	concernsOnlyItself := d.Failure.IsAnswer() || (d.FewRetries && !l.waitsForOutage(d))
+	concernsOnlyItself := d.Failure.IsAnswer() || (d.limitsCalls() && !l.waitsForOutage(d))
 	soon := l.graceEnds(h, d).Add(shortestPause)
 	return concernsOnlyItself && d.earliestAttempt().After(instant.Latest(now, soon))
 }

@@ -31,11 +31,15 @@ type Delivery struct {
 func (d *Delivery) HasFailed() bool { return !d.FirstFailed.IsZero() }
 
 // GetsExtraAttempts reports whether the delivery may be sent before its next regular attempt.
-func (d *Delivery) GetsExtraAttempts() bool { return !d.Outdated && !d.FewRetries }
+func (d *Delivery) GetsExtraAttempts() bool { return !d.Outdated && !d.limitsCalls() }
+
+// limitsCalls reports whether few retries rule out extra attempts. They don't after an attempt that never reached the
+// handler, because the next one only makes up for it.
+func (d *Delivery) limitsCalls() bool { return d.FewRetries && d.Failure != Unreachable }
 
 // earliestAttempt returns the time before which a failed delivery isn't sent, not even as a check.
 func (d *Delivery) earliestAttempt() time.Time {
-	if d.FewRetries {
+	if d.limitsCalls() {
 		return d.Due
 	}
 	return d.AskedUntil

@@ -17,7 +17,7 @@ const (
 	BadMessage  Failure = "bad_message" // the handler's answer blames the message, as with 422
 	Rejected    Failure = "rejected"    // the handler's own code has failed, as with 500, on this message or on all
 	Busy        Failure = "busy"        // the handler has answered that it can't take the message now, as with 429
-	Widespread  Failure = "widespread"  // one of those three while other keys fail too; only Stored returns it
+	Widespread  Failure = "widespread"  // like Rejected, while other keys fail too; only Stored returns it
 	Unanswered  Failure = "unanswered"  // a broken connection, or a proxy's answer: a redirect, a challenge, 502 or higher
 	Down        Failure = "down"        // like Unanswered, while the handler is known to be down, as at an open breaker
 	TimedOut    Failure = "timed_out"   // no answer came within the timeout; the handler may still run the message
@@ -60,7 +60,7 @@ func Classify(r *inbox.Result) Failure {
 // Stored returns the kind that is stored with the delivery.
 func Stored(r *inbox.Result) Failure {
 	failure := Classify(r)
-	if r.OthersFail && failure.IsAnswer() {
+	if r.OthersFail && failure == Rejected {
 		return Widespread
 	}
 	return failure
@@ -75,7 +75,7 @@ func (f Failure) IsAnswer() bool { return slices.Contains(Answers, f) }
 // BlamesHandler reports whether the failure counts for the breaker. With pass_rejected, a rejection doesn't count.
 // Otherwise one type of message that the handler always rejects would keep the breaker open.
 func (f Failure) BlamesHandler(passRejected bool) bool {
-	if f == Rejected {
+	if f == Rejected || f == Widespread {
 		return !passRejected
 	}
 	return f != BadMessage && f != NotSent

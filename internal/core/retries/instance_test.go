@@ -221,17 +221,17 @@ func (in *instance) send(l *lane) {
 	request := in.rise.Send(&in.settings, in.time())
 	claim := inbox.Claim{
 		Message: a.ID, RetryCount: a.RetryCount, MaxRetryCount: in.maxRetries(), Early: early, FailingFor: failingFor,
+		WasWidespread: a.Failure == retries.Widespread,
 	}
 	if !in.withoutKeys {
 		claim.OrderingKey = strconv.Itoa(in.messages[a.ID].key)
 	}
-	othersFail := in.outage.OthersFail(&claim, in.time())
+	accepted := in.outage.LastAccepted()
 	in.call(in.messages[a.ID], func(r inbox.Result) {
 		a.Ended = in.time()
 		r.Claim = claim
-		r.OthersFail = othersFail
 		r.Uncounted = wasOpen && retries.Classify(&r).BlamesHandler(true)
-		in.outage.Observe(&r, in.time())
+		in.outage.Observe(&r, accepted, in.time())
 		in.limit.Observe(connected, &r, in.inFlight > 1, in.time())
 		r.Ended = in.time()
 		r.ProbeUntil, r.WasExcused = plan.ProbeUntil, !a.HasFailed() && a.Failure != ""
@@ -282,7 +282,7 @@ func (in *installation) hasten(most int) {
 		if most > 0 && waits && retries.WaitsForHandler(d, in.maxRetries(), now) &&
 			d.MayWake(&in.handler, now) {
 			most--
-			if d.FewRetries {
+			if d.FewRetries && !d.GetsExtraAttempts() {
 				d.Due = now
 			}
 			in.wake(*d)

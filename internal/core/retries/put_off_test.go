@@ -86,3 +86,14 @@ func TestFewRetriesKeepTheOrderAfterOneFailure(t *testing.T) {
 		}
 	}
 }
+
+// TestFewRetriesKeepTheOrderThroughARestart: the app refuses connections, so its attempts aren't calls.
+func TestFewRetriesKeepTheOrderThroughARestart(t *testing.T) {
+	t.Parallel()
+	s := &scenario{passAfter: soon, fewRetries: 9, status: refused, failsAfter: quickly, up: 90 * time.Second}
+	s.events = []*event{{}, {at: 100 * time.Second, version: 1}}
+	w := newWorld(s, *firstSeed)
+	if o := w.runInboxd(); o.missing+w.outOfOrder > 0 {
+		t.Errorf("%d missing, %d out of order", o.missing, w.outOfOrder)
+	}
+}
