@@ -22,6 +22,9 @@ func maxConcurrencyWarnings(before, h *inbox.Handler, named *int) []string {
 	case h.MaxConcurrency <= h.Concurrency:
 		return []string{fmt.Sprintf("The maximum concurrency has no effect unless it is above the concurrency, so the "+
 			"handler %s gets up to %d requests at a time. To send fewer, lower the concurrency.", h.Name, h.Concurrency)}
+	case h.MaxConcurrency == before.MaxConcurrency && h.Concurrency < before.Concurrency:
+		return []string{fmt.Sprintf("The maximum concurrency still allows the handler %s up to %d requests at a time. "+
+			"To keep it at %d, set the maximum to 0.", h.Name, h.MaxConcurrency, h.Concurrency)}
 	}
 	return nil
 }

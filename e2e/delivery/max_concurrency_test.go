@@ -35,12 +35,12 @@ func TestMaxConcurrencySetting(t *testing.T) {
 			t.Errorf("after %s, the limits aren't %s:\n%s", after, want, i.Command(t, 0, "handlers", "list"))
 		}
 	}
-	for _, file := range []struct{ limits, want string }{
-		{"    concurrency: 5\n    max_concurrency: 64\n", "5-64"},
-		{"    concurrency: 10\n", "10-0"},
-		{"", "10-64"},
+	for _, file := range []struct{ limits, want, says string }{
+		{"    concurrency: 5\n    max_concurrency: 64\n", "5-64", "still allows"},
+		{"    concurrency: 10\n", "10-0", "max_concurrency"},
+		{"", "10-64", "max_concurrency"},
 	} {
-		i.Expect(t, 0, "apply "+rig.YAMLFile(t, "limits.yaml", strings.Replace(rising, both, file.limits, 1)))
+		i.Expect(t, 0, "apply "+rig.YAMLFile(t, "limits.yaml", strings.Replace(rising, both, file.limits, 1)), file.says)
 		wantLimits("a file with "+file.limits, file.want)
 	}
 

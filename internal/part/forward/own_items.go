@@ -13,7 +13,7 @@ import (
 
 var (
 	errSeveralURLs = errors.New("the request has events of several types, and type_in_url would need a URL for each; " +
-		"give the source the setting items.split")
+		"give the source the setting items.split for later requests, and replay this one to a handler for each type")
 	errSourceDeleted = errors.New("the handler doesn't subscribe to the message's own type, and the types of its events " +
 		"can't be read because its source was deleted")
 )
