@@ -100,18 +100,26 @@ var otherEscape = regexp.MustCompile(
 	`(?:\\(?:x[0-7][[:xdigit:]]|U[[:xdigit:]]{8}|[01][0-7]{2}|[0aev])|%u00[[:xdigit:]]{2}|&nbsp|\x1b\[[\d;]*m)$`)
 
 // quotedSeparator matches a separator in quoted-printable, which an excerpt of a mail has without declaring it.
-var quotedSeparator = regexp.MustCompile(`=(?:09|0A|0D|20|22|3C|3D|A0)$`)
+var quotedSeparator = regexp.MustCompile(`=(?:09|0A|0D|20|22|2C|2F|3[A-E]|5B|7C|A0)$`)
+
+// openingQuote matches a quote after the prefix of a string in Python or SQL, or after an SQL keyword. Any other word
+// may be the start of an address, even between quotes: 'write to o'ann@example.org'.
+var openingQuote = regexp.MustCompile(
+	`(?i)(?:^|[^\pL\d.+_'-])(?:[befnrux]|[bf]r|r[bf]|_utf8\w*|[ir]?like|and|or|in|is|then|else|select)'$`)
+
+// fileExtension matches the end of a file's name, as in cus_9aB.json.
+var fileExtension = regexp.MustCompile(`^\.(?:csv|html|jpg|json|pdf|png|txt|xml)(?:$|[^\pL\d.@_+-])`)
 
 // The punctuation that joins two parts of one word, number or address. It does so only between the right neighbors.
 var (
-	localPartBefore = regexp.MustCompile(`[\p{Latin}\d](?:[.+']|_+|-)$`)  // jo.ann@example.org
+	localPartBefore = regexp.MustCompile(`[\p{Latin}\d](?:[.+-]|'+|_+)$`) // jo.ann@example.org
 	localPartAfter  = regexp.MustCompile(`^[._+-][\w.+-]*@\w`)            // ann.lee@example.org
 	domainAfter     = regexp.MustCompile(`^(?:-[a-zA-Z\d-]+)?\.[a-zA-Z]`) // ann@example.org.uk
-	nameBefore      = regexp.MustCompile(`\pL[._@-]$`)                    // Jo-Ann
-	nameAfter       = regexp.MustCompile(`^[._@-]\pL`)                    // Ann-Marie
-	// 12.4711 and 555-4711, and the groups of a UUID.
-	numberBefore = regexp.MustCompile(`(?:\d[.-]|\b[[:xdigit:]]{4}-[[:xdigit:]]{4}-|\b[[:xdigit:]]{8}-)$`)
-	numberAfter  = regexp.MustCompile(`^[.-]\d`)
+	nameBefore      = regexp.MustCompile(`[\pL\d](?:[.@-]|_+)$`)          // Jo-Ann, jim.bob99
+	nameAfter       = regexp.MustCompile(`^(?:[.@-]|_+)[\pL\d]`)          // Ann-Marie, user_42_7
+	// 12.4711, 555-4711 and pi_4711, and the groups of a UUID.
+	numberBefore = regexp.MustCompile(`(?:\d[.-]|[\pL\d]_+|\b[[:xdigit:]]{4}-[[:xdigit:]]{4}-|\b[[:xdigit:]]{8}-)$`)
+	numberAfter  = regexp.MustCompile(`^(?:[.-]\d|_+[\pL\d])`)
 )
 
 // isWhole reports whether a text ends on both sides, given its decoded neighbors.
@@ -134,12 +142,14 @@ func continuesBefore(before, text, after string) bool {
 	switch {
 	case continuesWord(first, previous):
 		return true
+	case strings.HasPrefix(after, "'") && openingQuote.MatchString(before):
+		return false
 	case strings.Contains(text, "@"), strings.HasPrefix(after, "@"):
 		return localPartBefore.MatchString(before)
-	case !strings.ContainsFunc(text, unicode.IsDigit):
+	case strings.ContainsFunc(text, unicode.IsLetter):
 		return nameBefore.MatchString(before)
 	}
-	return unicode.IsDigit(first) && numberBefore.MatchString(before)
+	return numberBefore.MatchString(before)
 }
 
 func continuesAfter(text, after string) bool {
@@ -152,10 +162,16 @@ func continuesAfter(text, after string) bool {
 		return domainAfter.MatchString(after)
 	case localPartAfter.MatchString(after):
 		return true
-	case !strings.ContainsFunc(text, unicode.IsDigit):
-		return nameAfter.MatchString(after)
+	case strings.ContainsFunc(text, unicode.IsLetter):
+		return nameAfter.MatchString(after) && !fileExtension.MatchString(after)
 	}
-	return unicode.IsDigit(last) && numberAfter.MatchString(after)
+
+	// Some encoders write the number 4711 as 4711.0.
+	if rest, ok := strings.CutPrefix(after, ".0"); ok && !strings.Contains(text, ".") {
+		next, _ = utf8.DecodeRuneInString(rest)
+		return continuesWord(last, next) || numberAfter.MatchString(rest)
+	}
+	return numberAfter.MatchString(after)
 }
 
 // unspaced has the scripts that put no space between words, or between a name and its particle.
