@@ -72,19 +72,35 @@ func (a *Aftermath) unreplayed(ctx context.Context, d *tally.Discard) []tally.Le
 // countUnreplayed finds the discards by their time, because outcome has no index by handler. A discard is made up for
 // when a replay brings its message to a handler that didn't have it. A handler that subscribed beside the deleted one
 // has a run with replay_no 0, so a replay to that handler only repeats its own delivery.
+//
+// A handler that has made up for one discard is a successor. A replay to it skips the messages that it already has, so
+// those count too, unless it has discarded them. The successors are read only when a row needs them.
 const countUnreplayed = `
-SELECT count(*) FROM (
-    SELECT FROM outcome AS o
+WITH discard AS NOT MATERIALIZED (
+    SELECT id FROM outcome
     WHERE finished_at BETWEEN @first AND @last AND handler_id = @handler AND result = 'DISCARDED'
-      AND NOT EXISTS (
-          SELECT FROM (SELECT handler_id, replay_no > 0 AS is_later_replay
-                       FROM delivery WHERE id = o.id AND repair IS NULL
-                       UNION ALL
-                       SELECT handler_id, replay_no > 0 AND finished_at >= @first FROM outcome WHERE id = o.id) AS run
-          WHERE handler_id <> @handler
-          GROUP BY handler_id HAVING bool_and(is_later_replay))
+), successor AS MATERIALIZED (
+    SELECT DISTINCT s.handler_id
+    FROM discard AS o,
+         LATERAL (SELECT handler_id FROM (` + otherRuns + `) AS run
+                  GROUP BY handler_id HAVING bool_and(is_later_replay)) AS s
+)
+SELECT count(*) FROM (
+    SELECT FROM discard AS o
+    WHERE NOT EXISTS (
+        SELECT FROM (` + otherRuns + `) AS run
+        GROUP BY handler_id
+        HAVING bool_and(is_later_replay) OR (bool_or(is_kept) AND handler_id IN (SELECT handler_id FROM successor)))
     LIMIT @limit
 ) AS unreplayed`
+
+// otherRuns selects the runs of the message o.id at other handlers than the deleted one.
+const otherRuns = `
+SELECT handler_id, replay_no > 0 AS is_later_replay, true AS is_kept
+FROM delivery WHERE id = o.id AND handler_id <> @handler AND repair IS NULL
+UNION ALL
+SELECT handler_id, replay_no > 0 AND finished_at >= @first, result <> 'DISCARDED'
+FROM outcome WHERE id = o.id AND handler_id <> @handler`
 
 // Unreplayed implements AftermathStore.
 func (db *DB) Unreplayed(ctx context.Context, d tally.Discard, limit int64) (n int64, err error) {

@@ -38,6 +38,9 @@ func TestClosingNotice(t *testing.T) {
 	const (
 		during, before = time.Hour, -time.Hour
 
+		acceptedEarlier = "; UPDATE outcome SET replay_no = 0"
+		firstThree      = " WHERE handler_id = 99 AND id <= 1003"
+
 		paused = " It is paused. Next steps: `inboxd resume`."
 		replay = "`inboxd replay --handler books~1 --status DISCARDED --to-handler NEW --dry-run`."
 		list   = "`inboxd quarantine list --source shop`"
@@ -100,6 +103,22 @@ func TestClosingNotice(t *testing.T) {
 				{seconds: 80, sql: passDiscards(28, 0) + ";" + passDiscards(28, 1)},
 			},
 			true, "to another handler. Next steps: " + replay,
+		},
+		"the successor had accepted some, and got the others": {
+			[]phase{
+				handlerFails,
+				{seconds: 10, discards: 28, sql: deleteBooks},
+				{seconds: 80, sql: passDiscards(28, 1) + acceptedEarlier + firstThree},
+			},
+			false, "books was deleted.",
+		},
+		"another handler than the successor had accepted some": {
+			[]phase{
+				handlerFails,
+				{seconds: 10, discards: 28, sql: deleteBooks},
+				{seconds: 80, sql: passDiscards(28, 1) + acceptedEarlier + ", handler_id = 98" + firstThree},
+			},
+			true, "3 of them haven't been replayed yet. Next steps: " + replay,
 		},
 		"a new handler has the deleted one's name": {
 			[]phase{handlerFails, {seconds: 90, discards: 28}},
