@@ -5,17 +5,16 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
 )
 
 // Expressions evaluates handlers' expressions.
 type Expressions interface {
-	inbox.Expressions
+	browse.Expressions
 	// Check validates an expression. Its InvalidError contains the position of the mistake.
 	Check(text string) error
-	// Literals returns the strings and numbers with which a valid expression compares a message.
-	Literals(text string) []string
 	// Warnings finds the comparisons in an expression that are probably mistakes, judging by one message.
 	Warnings(ctx context.Context, m *inbox.Message, source *inbox.Source, text string) []string
 }

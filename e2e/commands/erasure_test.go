@@ -218,7 +218,14 @@ func TestErasureIsExact(t *testing.T) {
 	i.Expect(t, 0, byKey+"--reason 4711")
 
 	i.Expect(t, 2, byExpression+"--reason for:eva@example.org", "contains a value from the expression")
+	post(http.StatusUnauthorized, "cc", "eva@example.org")
+	i.Quarantined(t, 5)
+	copied = number(`SELECT id FROM quarantine WHERE position('"cc"' IN body) > 0`)
+	i.Expect(t, 1, byExpression+"--reason 4711", "Not erased: 1 quarantined request", "Quarantined: "+copied+".",
+		"the quarantine may have other requests")
+	i.Expect(t, 0, "quarantine delete "+copied)
 	i.Expect(t, 0, byExpression+"--reason 4711")
+	i.Expect(t, 0, "messages erase --expression body.kind=='events' --reason 4711") // every request has that word
 
 	// Each address is left only as the end of its look-alike's.
 	dump := dumpedTables(t, w)

@@ -77,8 +77,9 @@ async function dryRun(target: Target, discard: boolean, signal: AbortSignal): Pr
   }
 }
 
-// With one of these filters, an erasure deletes or reports the customer's quarantined requests.
-const contentFilters = ['text', 'expression', 'key', 'message_id', 'biz_key', 'ordering_key', 'tenant']
+// With one of these filters, an erasure deletes or reports the customer's quarantined requests. An expression
+// may have no value that can be searched for.
+const contentFilters = ['text', 'key', 'message_id', 'biz_key', 'ordering_key', 'tenant']
 
 // EraseDialog shows a dry run first. It calls done after it has erased one message; a job opens the list of erasures.
 export function EraseDialog(p: { target: Target; close: () => void; done?: () => void }): JSX.Element {

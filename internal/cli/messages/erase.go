@@ -60,6 +60,9 @@ func (cmd *messagesErase) Run(ctx context.Context, c *cli.IO, api *client.Client
 	if c.Keyboard == nil {
 		c.Keyboard = cli.Keyboard(c.Out, c.Err)
 	}
+	if cmd.Expression != nil && cmd.Text == nil {
+		fmt.Fprintln(c.Err, "note: the quarantine may have other requests of the customer. To erase those too, use --text.")
+	}
 
 	var selection *string // what the operator has confirmed
 	if cmd.DryRun || (c.Keyboard != nil && !cmd.Yes && !cmd.JSON) {

@@ -23,7 +23,14 @@ type Reader struct {
 	Source      func(ctx context.Context, id int64) (*inbox.Source, error) // reads a source, even a deleted one
 	Resolve     func(*inbox.Source) *inbox.Source                          // replaces references by the secrets
 	Sheets      Sheets                                                     // nil means the built-in sheets
-	Expressions inbox.Expressions
+	Expressions Expressions
+}
+
+// Expressions evaluates the expressions of searches.
+type Expressions interface {
+	inbox.Expressions
+	// Literals returns the strings and numbers with which a valid expression compares a message.
+	Literals(text string) []string
 }
 
 // Matcher finds the messages that contain a text and satisfy an expression. Lists, jobs and erasures all use it, so

@@ -3,6 +3,8 @@ package browse
 import (
 	"context"
 	"slices"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/inboxd/inboxd/internal/inbox"
 )
@@ -57,6 +59,18 @@ func (f *Matcher) MatchesRequest(ctx context.Context, request *inbox.Message, me
 		return false, err
 	}
 	return f.satisfies(ctx, messages...)
+}
+
+// minIdentifier is the length from which a value may identify somebody. A shorter one is in many requests by chance.
+const minIdentifier = 4
+
+// Identifiers returns the values in the expression that look like an address, an id or a full name. A single word, as
+// in body.status == "paid", is in the requests of other customers too.
+func (f *Matcher) Identifiers() []string {
+	return slices.DeleteFunc(f.reader.Expressions.Literals(f.expression), func(literal string) bool {
+		literal = strings.TrimSpace(literal)
+		return utf8.RuneCountInString(literal) < minIdentifier || !strings.ContainsAny(literal, "@0123456789 ")
+	})
 }
 
 // HasOneOf reports whether a quarantined request contains one of the texts, and whether one of them is whole there.

@@ -89,8 +89,13 @@ func (p *erasurePage) searchRequest(ctx context.Context, f inbox.ErasureFilter, 
 		messages = slices.DeleteFunc(messages, lacksKeys)
 	}
 	found, err := p.matcher.MatchesRequest(ctx, request, messages)
-	if err != nil || !found || slices.Contains(f.Except, request.ID) {
+	switch {
+	case err != nil, slices.Contains(f.Except, request.ID):
 		return err
+	case !found && f.Expression != "":
+		return p.searchUnselected(ctx, f, request, messages)
+	case !found:
+		return nil
 	}
 
 	isWhole := !p.matcher.IsPartial(request.ID)
@@ -109,6 +114,28 @@ func (p *erasurePage) searchRequest(ctx context.Context, f inbox.ErasureFilter, 
 		p.spared.LeftRequests = append(p.spared.LeftRequests, request.ID)
 	}
 	return nil
+}
+
+// searchUnselected reports a request that an erasure by expression doesn't select, but that has one of its values. The
+// customer may be in another field, or the body may be malformed.
+func (p *erasurePage) searchUnselected(
+	ctx context.Context, f inbox.ErasureFilter, request *inbox.Message, messages []inbox.Message,
+) error {
+	isType := func(value string) bool { // such as v2.order.paid
+		return slices.ContainsFunc(messages, func(m inbox.Message) bool { return m.MessageType == value })
+	}
+	values := slices.DeleteFunc(p.matcher.Identifiers(), isType)
+	values = append(values, f.Text)
+	values = append(values, f.KeyTexts()...)
+
+	found, isWhole, err := p.matcher.HasOneOf(ctx, request, values)
+	switch {
+	case isWhole:
+		p.spared.LeftRequests = append(p.spared.LeftRequests, request.ID)
+	case found:
+		p.spared.PartialRequests = append(p.spared.PartialRequests, request.ID)
+	}
+	return err
 }
 
 // hasKeys reports whether a message of a request matches the filter's id, keys and tenant.

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/core/sourcekeys"
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -37,7 +38,7 @@ type DB struct {
 	readOnlyOK    bool                      // a read-only database is acceptable
 	hasLaneKeeper bool                      // see KeepLanes
 	secrets       Secrets
-	expressions   inbox.Expressions
+	expressions   browse.Expressions
 	lookupValues  func(*inbox.Source, *inbox.Message) []inbox.LookupValue
 	tenantOf      func(*inbox.Source, *inbox.Message) string
 

@@ -13,7 +13,7 @@ import (
 )
 
 // WithExpressions sets the evaluator for handlers' expressions. Without it, no handler may have an expression.
-func WithExpressions(e inbox.Expressions) Option { return func(db *DB) { db.expressions = e } }
+func WithExpressions(e browse.Expressions) Option { return func(db *DB) { db.expressions = e } }
 
 // Items returns the reader for a source's messages, or nil if their items never have other types.
 func (db *DB) Items(sourceID int64) inbox.ItemReader { return db.sourceKeys.Of(sourceID).Items }
