@@ -228,3 +228,23 @@ test('a retry warns of overwriting only if the handler has got a newer message o
   await until(async () => (await count('DONE')) === 3)
   assert.match(await notes(), /Old events can overwrite newer ones/)
 })
+
+test('a source’s form keeps what a colleague has changed in its lists', async t => {
+  const inboxd = await start(t)
+  await shop(inboxd)
+  const set = (lookup_keys, networks) => inboxd.call('PATCH', '/sources/shop', { lookup_keys, access: { networks } })
+  await set(['{json:a}', '{json:b}'], ['10.0.0.0/16'])
+  const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/sources/shop?tab=settings' })
+  await button(page, 'Change…').click()
+  await page.locator('[data-field=lookup_keys]').fill('{json:a}\n{json:mine}')
+  await page.locator('[data-field=networks]').fill('10.0.0.0/16 10.1.0.0/16')
+
+  await set(['{json:a}', '{json:b}', '{json:theirs}'], ['10.2.0.0/16'])
+  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange'))) // the page polls at once
+  await settle(page)
+  await button(page, 'Save 2 changes').click()
+  await button(page, 'Change…').waitFor()
+  const saved = await inboxd.call('GET', '/sources/shop')
+  assert.deepEqual(saved.lookup_keys, ['{json:a}', '{json:theirs}', '{json:mine}'])
+  assert.deepEqual(saved.access.networks.toSorted(), ['10.1.0.0/16', '10.2.0.0/16'])
+})

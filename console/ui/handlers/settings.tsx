@@ -65,7 +65,8 @@ const advanced = (h: Handler): HandlerSetting[] => [
     field: 'permanent_statuses',
     label: 'Permanent statuses',
     hint: 'park a delivery without a retry, such as 400 422',
-    off: 'none'
+    off: 'none',
+    list: 'words'
   },
   {
     field: 'default_content_type',

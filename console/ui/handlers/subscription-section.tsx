@@ -2,6 +2,7 @@
 import { type JSX, useState } from 'view'
 import { call, type Schemas } from '../api'
 import { type Difference, usePreview } from '../lib/preview'
+import { rebasedList } from '../lib/rebase'
 import { EditSection } from '../lib/section'
 import type { Me } from '../signin'
 import { subscribed } from './handlers'
@@ -21,11 +22,7 @@ const words = { sources: 'Sources', message_types: 'Message types', expression: 
 // rebased applies to the current subscription what the user has changed since the form opened. So it keeps what a
 // colleague has changed meanwhile.
 function rebased(opened: Subscription, typed: Subscription, current: Subscription): Subscription {
-  const list = (field: 'sources' | 'message_types') => {
-    const isRemoved = (item: string) => opened[field].includes(item) && !typed[field].includes(item)
-    const added = typed[field].filter(item => !opened[field].includes(item))
-    return [...new Set([...current[field].filter(item => !isRemoved(item)), ...added])]
-  }
+  const list = (field: 'sources' | 'message_types') => rebasedList(opened[field], typed[field], current[field])
   const expression = typed.expression === opened.expression ? current.expression : typed.expression
   return { sources: list('sources'), message_types: list('message_types'), expression }
 }

@@ -1,7 +1,8 @@
 // The settings section of sources and handlers: a list of values that turns into a form.
 import { type ComponentChildren, type JSX, useState } from 'view'
-import { SelectOptions } from './form'
+import { SelectOptions, splitList } from './form'
 import { type Difference, type Plan, usePreview } from './preview'
+import { rebasedList } from './rebase'
 import { EditSection } from './section'
 import { display, isUnset, parse } from './setting-text'
 import { Fact } from './table'
@@ -14,6 +15,7 @@ export interface Setting {
   unit?: string
   choices?: Record<string, string> // labels by value
   input?: 'wide' | 'lines' | 'json' // a field of full width; the last two are text areas
+  list?: 'lines' | 'words' // what the items are, if the value is a list
   advanced?: boolean // in the collapsed part
   irrelevant?: boolean // has no effect with the current values, so only the form shows it
 }
@@ -53,18 +55,30 @@ function Value(p: { of: Setting; value: string; effective: string | number | und
   )
 }
 
+// rebased keeps the items that a colleague has added to a list, or removed from it, since the user began to edit it.
+function rebased(s: Setting, opened: string, typed: string, current: string): string {
+  if (s.list === undefined || opened === current) return typed
+  const items = (text: string) => (s.list === 'words' ? splitList(text) : text.split('\n').filter(Boolean))
+  return rebasedList(items(opened), items(typed), items(current)).join(s.input === undefined ? ' ' : '\n')
+}
+
 export function SettingsSection(p: Props): JSX.Element {
   const { settings, values } = p
   // Save only the fields that the user typed: a colleague may change other fields meanwhile.
   const [typed, setTyped] = useState<Record<string, string>>()
-  const changes = settings
-    .map((s): Change => [s, parse(s, typed?.[s.field]?.trim() ?? values[s.field]!, values[s.field]!)])
-    .filter(([s, value]) => value !== values[s.field])
+  const [opened, setOpened] = useState<Values>({}) // the value of each field when the user began to edit it
+  const wantedOf = (s: Setting): string => {
+    const current = values[s.field]!
+    const text = typed?.[s.field]?.trim()
+    return text === undefined ? current : rebased(s, opened[s.field]!, parse(s, text, current), current)
+  }
+  const changes = settings.map((s): Change => [s, wantedOf(s)]).filter(([s, value]) => value !== values[s.field])
   const wanted = { ...values, ...Object.fromEntries(changes.map(([s, value]) => [s.field, value])) }
   const version = JSON.stringify([p.version, wanted])
   const preview = usePreview(differences(settings, values, wanted), version, signal => p.dryRun(changes, signal))
   const type = (field: string, value: string) => {
-    const { [field]: _, ...others } = typed!
+    const { [field]: earlier, ...others } = typed!
+    if (earlier === undefined) setOpened({ ...opened, [field]: values[field]! })
     setTyped(value === values[field] ? others : { ...others, [field]: value })
   }
   const facts = (some: Setting[]) => (

@@ -9,6 +9,7 @@ import { SelectOptions } from '../lib/form'
 import { count, inWords } from '../lib/format'
 import { useGet, useLoad } from '../lib/load'
 import { ErrorBox } from '../lib/page'
+import { rebasedList } from '../lib/rebase'
 import { link } from '../lib/router'
 import { Columns, Fact } from '../lib/table'
 import { Time } from '../lib/time'
@@ -299,7 +300,8 @@ function EnterKey({ source, list, close, done }: DialogProps & { list: Schemas['
 function Settings({ source, close, done }: DialogProps): JSX.Element {
   // Each is undefined until the user changes it, because a colleague may change it meanwhile.
   const [onGap, setOnGap] = useState<'report' | 'store'>()
-  const [types, setTypes] = useState<string>()
+  const [types, setTypes] = useState<{ opened: string[]; text: string }>()
+  const current = source.gap_types ?? []
   const store = (onGap ?? source.on_gap) === 'store'
   return (
     <ActionDialog
@@ -308,7 +310,8 @@ function Settings({ source, close, done }: DialogProps): JSX.Element {
       why={false}
       close={close}
       onAct={async () => {
-        const body = { on_gap: onGap, gap_types: types === undefined ? undefined : typesFromText(types) }
+        const wanted = types && rebasedList(types.opened, typesFromText(types.text), current)
+        const body = { on_gap: onGap, gap_types: wanted }
         await call('patch', '/sources/{name}', { path: { name: source.name }, body })
         done()
       }}
@@ -332,8 +335,8 @@ function Settings({ source, close, done }: DialogProps): JSX.Element {
         More types <small>they count even if the source has never had them; one per line, * matches any text</small>
         <textarea
           data-field="gap_types"
-          value={types ?? typesToText(source.gap_types ?? [])}
-          onInput={e => setTypes(e.currentTarget.value)}
+          value={types?.text ?? typesToText(current)}
+          onInput={e => setTypes({ opened: types?.opened ?? current, text: e.currentTarget.value })}
           spellcheck={false}
         />
       </label>

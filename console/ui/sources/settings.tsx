@@ -50,7 +50,8 @@ function settingsOf(s: Source, provider: Schemas['Provider'] | undefined): Setti
       label: 'Ignore unrouted',
       hint: 'message types that need no handler, one per line; * matches any text',
       off: 'none',
-      input: 'lines'
+      input: 'lines',
+      list: 'lines'
     },
     {
       field: 'ignore_different_bodies',
@@ -124,7 +125,8 @@ function settingsOf(s: Source, provider: Schemas['Provider'] | undefined): Setti
       label: 'Allowed networks',
       hint: 'networks or addresses, one per line; empty allows all',
       off: 'anywhere',
-      input: 'lines'
+      input: 'lines',
+      list: 'words'
     },
     {
       field: 'settings',
@@ -138,6 +140,7 @@ function settingsOf(s: Source, provider: Schemas['Provider'] | undefined): Setti
       label: 'Lookup keys',
       hint: 'further fields that people search for, one per line, such as {json:data.order_id}',
       input: 'json',
+      list: 'lines',
       irrelevant: !s.lookup_keys?.length
     }
   ]
