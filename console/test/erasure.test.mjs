@@ -102,6 +102,15 @@ test('an erasure takes all matches but an unticked one, and reports what it leav
   await page.waitForURL(/quarantine\?source=shop/)
   await page.locator('tbody tr').first().waitFor()
   await page.goBack()
+
+  // The request stays with its source when another one takes the name.
+  await inboxd.call('DELETE', '/handlers/books?discard_unfinished=true')
+  await inboxd.call('DELETE', '/sources/shop?discard_unfinished=true')
+  await shop(inboxd)
+  await row.getByRole('button', { name: 'Show request' }).click()
+  await page.waitForURL(/quarantine\?source=shop(~|%7E)\d/)
+  await page.locator('tbody tr').first().waitFor()
+  await page.goBack()
   await row.getByRole('link', { name: 'Show 1 message' }).click()
   await page.getByText('evt_joann', { exact: true }).waitFor()
 })

@@ -1,6 +1,6 @@
 // The last section of the page of a source or handler, which deletes it.
 import type { JSX } from 'view'
-import { call } from './api'
+import { ApiError, call } from './api'
 import { RemoveButton } from './lib/action-dialog'
 import { navigate } from './lib/router'
 
@@ -10,9 +10,23 @@ const discardLabels = {
   handler: 'Discard unfinished deliveries, also those that arrive before you confirm'
 }
 
-export function DeleteSection(p: { kind: 'source' | 'handler'; name: string; effect: string }): JSX.Element {
+interface Props {
+  kind: 'source' | 'handler'
+  name: string
+  createdAt: string // tells it from a later one with the same name
+  effect: string
+}
+
+export function DeleteSection(p: Props): JSX.Element {
   const { kind, name, effect } = p
   const remove = async (_: string, form: FormData) => {
+    // The page may not have polled since another one took the name.
+    const current = await call('get', `/${kind}s/{name}`, { path: { name } })
+    if (current.created_at !== p.createdAt) {
+      const detail = `This ${kind} has already been deleted. Another one has the name ${name} now, and was kept.`
+      throw new ApiError({ type: 'urn:inboxd:problem:conflict', title: 'Conflict', status: 409, detail })
+    }
+
     const query = form.has('discard') ? { discard_unfinished: true } : undefined
     await call('delete', `/${kind}s/{name}`, { path: { name }, query })
     navigate(`/${kind}s`)

@@ -42,6 +42,7 @@ export function SettingsTab({ handler: h, stats: s, me, done }: Props): JSX.Elem
         <DeleteSection
           kind="handler"
           name={name}
+          createdAt={h.created_at}
           effect={
             (s === undefined || backlog(s).count === 0 ? '' : `It has a backlog of ${count(backlog(s))} so far. `) +
             'Discarded messages are kept for at least a week. ' +

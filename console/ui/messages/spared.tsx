@@ -46,7 +46,8 @@ export function Spared({ of }: { of: SparedNumbers }): JSX.Element {
 // showRequest opens the quarantine at one request. That page has no filter by number.
 async function showRequest(id: string): Promise<void> {
   const { request } = await call('get', '/quarantine/{id}', { path: { id } })
-  const filter = { source: request.source, from: request.received_at, to: justAfter(request.received_at) }
+  const source = request.deleted_source ?? request.source
+  const filter = { source, from: request.received_at, to: justAfter(request.received_at) }
   navigate('/quarantine?' + new URLSearchParams(filter))
 }
 

@@ -63,6 +63,7 @@ export function SourcePage({ name, query, me }: { name: string; query: URLSearch
         <DeleteSection
           kind="source"
           name={name}
+          createdAt={s.created_at}
           effect={
             (requests
               ? 'The provider will get 404 responses, and may drop its events.'

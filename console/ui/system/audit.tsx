@@ -3,6 +3,7 @@ import type { JSX } from 'view'
 import { call, type GetOptions, type Schemas } from '../api'
 import { JobLink } from '../jobs/link'
 import { capital } from '../lib/format'
+import { useGet } from '../lib/load'
 import { Listed, Pagination } from '../lib/page'
 import { link, navigate } from '../lib/router'
 import { useScan } from '../lib/scan'
@@ -37,10 +38,20 @@ const options = Object.entries(actions).flatMap(([kind, names]) =>
   names.split(' ').map((name): [string, string] => [`${kind}.${name}`, actionWords(`${kind}.${name}`).join(' ')])
 )
 
+// Registry has the present sources and handlers. A list is undefined until it has loaded.
+type Registry = Record<'source' | 'handler', Array<{ name: string; created_at: string }> | undefined>
+
+// mayBeNamesake reports whether the name in an entry may lead to a later source or handler than the entry's own.
+function mayBeNamesake(e: Entry, present: Registry['source']): boolean {
+  return present?.some(p => p.name === e.object && Date.parse(p.created_at) > Date.parse(e.at)) ?? true
+}
+
 // objectLink returns the link to an entry's object, or undefined if the object has no page that the user can open.
-function objectLink(e: Entry, me: Me): string | undefined {
+function objectLink(e: Entry, me: Me, registry: Registry): string | undefined {
   const [kind, ...rest] = e.action.split('.')
   if (e.message !== undefined) return link('/messages/' + e.message)
+  if ((kind === 'source' || kind === 'gaps') && mayBeNamesake(e, registry.source)) return undefined
+  if (kind === 'handler' && mayBeNamesake(e, registry.handler)) return undefined
   if (kind === 'gaps') return link('/sources/' + encodeURIComponent(e.object), { tab: 'settings' })
   if (kind === 'erasure') return link('/jobs')
   if (rest[0] === 'delete') return undefined
@@ -94,6 +105,9 @@ export function Audit({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
     limit,
     cursor === undefined ? 10000 : 0
   )
+  const sources = useGet('/sources', {}, 10000)
+  const handlers = useGet('/handlers', {}, 10000)
+  const registry = { source: sources.data?.items, handler: handlers.data?.items }
   const set = (change: Record<string, string | undefined>) =>
     navigate(link('/audit', { ...filter, ...change }).slice(link('').length), true)
   const any = Object.values(filter).some(v => v !== undefined)
@@ -159,7 +173,7 @@ export function Audit({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
           <Columns names={['Time', 'Actor', 'Action', 'Reason and changes']} />
           <tbody>
             {list.data?.items.map(e => (
-              <Row key={e.id} of={e} filter={filter} me={me} />
+              <Row key={e.id} of={e} filter={filter} me={me} registry={registry} />
             ))}
           </tbody>
         </table>
@@ -169,7 +183,18 @@ export function Audit({ query, me }: { query: URLSearchParams; me: Me }): JSX.El
   )
 }
 
-function Row({ of: e, filter, me }: { of: Entry; filter: Record<string, string | undefined>; me: Me }): JSX.Element {
+interface CellsProps {
+  of: Entry
+  me: Me
+  registry: Registry
+}
+
+function Row({
+  of: e,
+  filter,
+  me,
+  registry
+}: CellsProps & { filter: Record<string, string | undefined> }): JSX.Element {
   return (
     <tr>
       <td>
@@ -185,14 +210,14 @@ function Row({ of: e, filter, me }: { of: Entry; filter: Record<string, string |
       ) : e.action === 'erasure.create' ? (
         <ErasureCells of={e} />
       ) : (
-        <Cells of={e} me={me} />
+        <Cells of={e} me={me} registry={registry} />
       )}
     </tr>
   )
 }
 
-function Cells({ of: e, me }: { of: Entry; me: Me }): JSX.Element {
-  const to = objectLink(e, me)
+function Cells({ of: e, me, registry }: CellsProps): JSX.Element {
+  const to = objectLink(e, me, registry)
   const fields = changedFields(e)
   const [kind, verb] = entryWords(e)
   const switched = fields.length === 1 && verb !== actionWords(e.action)[1] // the verb says it all
