@@ -232,6 +232,11 @@ test('the filter of the quarantine applies to the whole page', async t => {
   await top.getByRole('button', { name: 'Verify again' }).click()
   await top.getByText('1 of 2 requests would be accepted. 1 request was left out.').waitFor()
 
+  // The verdict leaves when a colleague changes the source.
+  await inboxd.call('PATCH', '/sources/other', { silent_after: '24h' })
+  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange'))) // the page polls at once
+  await top.getByText('would be accepted').waitFor({ state: 'detached' })
+
   // The result outlasts its card.
   const disabled = page.getByRole('region', { name: 'The source was disabled, other' })
   await disabled.getByText('is enabled now').waitFor()

@@ -131,7 +131,7 @@ function RequestDetails({ of: r, me, changed, show }: Actions & { of: Schemas['Q
       {me.may('operate') ? (
         <footer class="acts">
           {r.refused_for === 'needs_confirmation' || isDeleted ? null : (
-            <Recheck filter={{ ids: [r.id] }} requests={1} show={show} />
+            <Recheck filter={{ ids: [r.id] }} source={r.source} requests={1} show={show} />
           )}
           <button type="button" onClick={() => setAsk(true)}>
             Delete…

@@ -1,10 +1,11 @@
 // Verifying refused requests again, and accepting them.
 import { type JSX, useEffect, useRef, useState } from 'view'
-import { ApiError, type Schemas } from '../api'
+import { ApiError, call, type Schemas } from '../api'
 import { mayOverwrite } from '../health/action-texts'
 import { ActionDialog } from '../lib/action-dialog'
 import { count, plural, tallied } from '../lib/format'
 import { useOutdated } from '../lib/fresh'
+import { useLoad } from '../lib/load'
 import { ErrorBox } from '../lib/page'
 import { reasonLabel } from './refusal-reasons'
 import { noTotals, passingText, type Totals, uncountedText, verify } from './verification'
@@ -12,6 +13,7 @@ import { noTotals, passingText, type Totals, uncountedText, verify } from './ver
 interface Progress extends Totals {
   done: boolean
   dry: boolean
+  version?: string // of the sources, before the dry run that has ended
 }
 
 // Outcome is how an acceptance has ended. The page shows it, because the card or row may be gone by then.
@@ -37,13 +39,22 @@ function acceptedText(sum: Totals): string {
 
 interface Props {
   filter: Schemas['QuarantineFilter']
+  source?: string // of the requests, if the filter doesn't name it
   requests: number // how many the filter selects now
   show: (outcome: Outcome | undefined) => void
 }
 
+// versionOf returns a text that changes with a source. Without a name or a reference, it changes with every source.
+async function versionOf(source: string | undefined, signal?: AbortSignal): Promise<string> {
+  const name = source?.split('~')[0]
+  const { items } = await call('get', '/sources', { signal })
+  const sources = items.filter(s => name === undefined || s.name === name)
+  return JSON.stringify(sources.map(s => s.updated_at))
+}
+
 // Recheck verifies refused requests again with the current secrets and settings. It does a dry run first, and accepts
 // the requests when the user confirms.
-export function Recheck({ filter, requests, show }: Props): JSX.Element {
+export function Recheck({ filter, source = filter.source, requests, show }: Props): JSX.Element {
   const [sum, setSum] = useState<Progress>()
   const [ask, setAsk] = useState(false)
   const [error, setError] = useState<ApiError>()
@@ -52,6 +63,16 @@ export function Recheck({ filter, requests, show }: Props): JSX.Element {
     if (sum?.done === true && !ask) setSum(undefined)
   }
   useOutdated(forget) // a new secret or setting changes which requests pass
+  // A colleague's change shows only in a poll.
+  const version = sum?.version
+  const outdated = useLoad(
+    async signal => (version === undefined || (await versionOf(source, signal)) === version ? undefined : version),
+    version ?? '',
+    version === undefined ? 0 : 5000
+  ).data
+  useEffect(() => {
+    if (version !== undefined && version === outdated) forget()
+  }, [version, outdated, ask])
   const earlier = useRef(requests)
   useEffect(() => {
     if (requests < earlier.current) forget() // a colleague has accepted or deleted some
@@ -69,8 +90,16 @@ export function Recheck({ filter, requests, show }: Props): JSX.Element {
       setSum(undefined)
     }
   }
-  const check = () => {
-    run(true).then(totals => setSum({ ...totals, done: true, dry: true }), setError)
+  const check = async () => {
+    setSum({ ...noTotals(), done: false, dry: true })
+    try {
+      const before = await versionOf(source)
+      const totals = await run(true)
+      setSum({ ...totals, done: true, dry: true, version: before })
+    } catch (e) {
+      setSum(undefined)
+      setError(e as ApiError)
+    }
   }
   const accept = (reason: string) => {
     show(undefined)
