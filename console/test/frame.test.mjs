@@ -32,6 +32,12 @@ test('a user is asked for a token, and told once what is wrong with an address',
     assert.ok((await main.getByRole('alert').count()) <= 1, `${at} says: ${text}`)
     assert.equal(await main.locator('h1').count(), 1, at)
   }
+
+  // Every object has these properties.
+  for (const at of ['/?last=toString', '/messages?last=constructor']) {
+    await visit(page, at)
+    assert.doesNotMatch(await page.locator('main').innerText(), /part of the page failed/, at)
+  }
 })
 
 test('a tab in the background reports what needs attention', async t => {

@@ -31,7 +31,10 @@ const ranges: Record<string, [word: string, ms: number, step: number]> = {
   '7d': ['Week', 604800e3, 14400e3]
 }
 
-const rangeNamed = (query: URLSearchParams) => ranges[query.get('last') ?? ''] ?? ranges['1h']!
+function rangeNamed(query: URLSearchParams) {
+  const name = query.get('last') ?? ''
+  return ranges[Object.hasOwn(ranges, name) ? name : '1h']!
+}
 
 // rangeOf returns the range that a page's URL names, in milliseconds.
 export const rangeOf = (query: URLSearchParams): number => rangeNamed(query)[1]

@@ -116,7 +116,11 @@ export function selectionText(f: Conditions, hidden: string[] = []): string {
   const time = (at: string) => `${day.format(new Date(at))} ${clock.format(new Date(at))}`
   const text = ({ name, list, value }: ReturnType<typeof given>[number]) => {
     if (name === 'messages' || name === 'except') return plural(value.split(',').length, 'message')
-    return list === 'time' ? time(value) : name.endsWith('error_class') ? (classes[value] ?? value) : value
+    return list === 'time'
+      ? time(value)
+      : name.endsWith('error_class') && Object.hasOwn(classes, value)
+        ? classes[value]!
+        : value
   }
   // The status of an answer says more than its class, and 0 stands for no answer.
   const redundant = ({ name, value }: { name: Name; value: string }) =>

@@ -39,7 +39,7 @@ export function actionWords(action: string): [kind: string, verb: string] {
   const [kind = '', ...rest] = action.split('.')
   const verb = rest.join('.')
   if (action === 'gaps.cancel') return ['Gap check', 'cancelled']
-  return [capital(kind), verbLabels[verb] ?? verb]
+  return [capital(kind), Object.hasOwn(verbLabels, verb) ? verbLabels[verb]! : verb]
 }
 
 // changedFields names the fields that differ before and after an entry.
