@@ -87,7 +87,7 @@ func (cmd *ConnectCommand) printCreated(w io.Writer, made client.Connected, secr
 
 func whereToEnterURL(choices []client.ChosenSetting) (where, advice string) {
 	const keepPath = " --keep-path keeps a further path, unless the provider signs the path."
-	advice = "Edit your app's endpoint there, if any, so that its secret stays."
+	advice = "Edit any existing endpoint at the provider, to keep its secret."
 	for _, c := range choices {
 		switch {
 		case c.Setting != connect.URL:
