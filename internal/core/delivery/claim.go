@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -47,7 +48,7 @@ const claimReadyRows = `, claimed AS (
 )
 SELECT now(), id, handler_id, source_id, received_at, next_retry_time, retry_count, max_retry_count, replay_no,
        claim_seq, ordering_key, (SELECT installation FROM snapshot_version WHERE one), early IS TRUE, probe_until,
-       coalesce(first_failed_at, now()), ` + pg.WasExcused + `, ` + wasWidespread + `, repair IS TRUE, `
+       first_failed_at, ` + pg.WasExcused + `, ` + wasWidespread + `, repair IS TRUE, `
 
 const fromClaimed = `
 FROM (SELECT) AS one LEFT JOIN claimed AS d ON true
@@ -160,7 +161,7 @@ func (found *claimRows) read(rows pgx.Rows) error {
 
 	_, err := pgx.ForEachRow(rows, []any{
 		&found.now, &id, &handler, &source, &received, &due, &retryCount, &maxRetryCount, &replays, &seq, &orderingKey,
-		&installation, &early, &probeUntil, &failingSince, &wasExcused, &wasWidespread, &repair, &behind,
+		&installation, &early, &probeUntil, pg.Nullable(&failingSince), &wasExcused, &wasWidespread, &repair, &behind,
 	}, func() error {
 		if id != nil {
 			found.claims = append(found.claims, inbox.Claim{
@@ -168,8 +169,8 @@ func (found *claimRows) read(rows pgx.Rows) error {
 				ClaimSeq: *seq, ReceivedAt: *received, NextRetryTime: *due, RetryCount: *retryCount,
 				MaxRetryCount: *maxRetryCount, ReplayNo: *replays, Installation: installation, Early: early,
 				ProbeUntil: pg.OrZero(probeUntil), OrderingKey: pg.OrZero(orderingKey),
-				FailingFor: found.now.Sub(failingSince), WasExcused: wasExcused, WasWidespread: wasWidespread,
-				Behind: behind, Repair: repair,
+				FailingFor: found.now.Sub(cmp.Or(failingSince, found.now)), WasExcused: wasExcused,
+				WasWidespread: wasWidespread, Behind: behind, Repair: repair,
 			})
 		}
 		return nil
