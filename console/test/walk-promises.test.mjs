@@ -23,6 +23,7 @@ const texts = {
   'Lookup keys': '{json:order}',
   'Sheet settings': '{"timestamp": {"tolerance": "7m"}}',
   'Message retention': '50', // longer than both other periods
+  Retries: '50', // the default is the maximum
   'Maximum age': '24h',
   Delay: '5s',
   Jitter: '0.5'
