@@ -164,6 +164,8 @@ test('handlers that connect can’t create get the defaults that fit them', asyn
   assert.deepEqual(await settings(inboxd, 'worker'), {
     pull: true,
     sources: ['stripe'],
+    concurrency: 10,
+    max_concurrency: 0,
     ordering: 'key',
     when_parked: 'skip',
     // Without these, an invoice that the workers reject would block the checkout that they need for it.
