@@ -176,7 +176,7 @@ func (a *applier) pruneHandler(ctx context.Context, name string, id int64) (*int
 	discarded, err := a.store.UnfinishedDeliveries(ctx, id)
 	if discarded > 0 {
 		a.note("", "To send the discarded deliveries of the handler %s to another one: %s", name,
-			tally.ReplayDiscards(inbox.Reference(name, id)))
+			tally.ReplayDiscards(inbox.Reference(name, id), tally.NewHandler))
 	}
 	return &discarded, err
 }

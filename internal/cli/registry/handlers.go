@@ -304,7 +304,7 @@ func (cmd *handlersDelete) Run(ctx context.Context, c *cli.IO, api *client.Clien
 		}
 	}
 	fmt.Fprintf(c.Err, "%s Their messages are kept for at least a week. To send them to a new handler, don't delete "+
-		"their source, and run:\n    %s\n", discarded, tally.ReplayDiscards(reference))
+		"their source, and run:\n    %s\n", discarded, tally.ReplayDiscards(reference, tally.NewHandler))
 	return nil
 }
 

@@ -39,8 +39,13 @@ func (a *Aftermath) discardOf(handler int64) *tally.Discard {
 	return &a.Latest.Discards[at]
 }
 
-func replayCommands(d *tally.Discard) []string {
-	return []string{tally.ReplayDiscards(inbox.Reference(d.Handler, d.HandlerID)) + " --dry-run"}
+// replayCommands names the handler that has taken the deleted one's name, if there is one.
+func (a *Aftermath) replayCommands(d *tally.Discard) []string {
+	to := tally.NewHandler
+	if slices.ContainsFunc(a.Snapshot.Handlers, func(h *inbox.Handler) bool { return h.Name == d.Handler }) {
+		to = d.Handler
+	}
+	return []string{tally.ReplayDiscards(inbox.Reference(d.Handler, d.HandlerID), to) + " --dry-run"}
 }
 
 // maxUnreplayed ends the count early if a large backlog is still waiting.
@@ -53,7 +58,7 @@ func (a *Aftermath) unreplayed(ctx context.Context, d *tally.Discard) []tally.Le
 	}
 	l := tally.Leftover{
 		Kind: "deliveries_discarded", HandlerID: d.HandlerID, Name: d.Handler,
-		Text: discardText(*d), Commands: replayCommands(d),
+		Text: discardText(*d), Commands: a.replayCommands(d),
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)

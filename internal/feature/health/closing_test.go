@@ -122,7 +122,7 @@ func TestClosingNotice(t *testing.T) {
 		},
 		"a new handler has the deleted one's name": {
 			[]phase{handlerFails, {seconds: 90, discards: 28}},
-			true, replay,
+			true, "--handler books~1 --status DISCARDED --to-handler books --dry-run`.",
 		},
 
 		"the installation": {[]phase{instanceFails, {seconds: 80, shop: leaving(during, false, 1)}}, true, paused},
@@ -164,7 +164,8 @@ func TestClosingNotice(t *testing.T) {
 			if closing.NeedsAction != test.needsAction || !strings.HasSuffix(closing.Text, test.ends) {
 				t.Errorf("the notice is %+v, want NeedsAction %t and the end %q", closing, test.needsAction, test.ends)
 			}
-			if strings.HasSuffix(test.ends, replay) && (closing.Deleted != "books~1" || closing.Discarded != 28) {
+			advisesReplay := strings.Contains(test.ends, "--status DISCARDED")
+			if advisesReplay && (closing.Deleted != "books~1" || closing.Discarded != 28) {
 				t.Errorf("the notice is %+v, want the reference of books and its 28 discards", closing)
 			}
 			if closing.Severity != notices[0].Severity {

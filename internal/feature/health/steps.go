@@ -24,8 +24,9 @@ func (w *Watcher) openSteps(subject inbox.Subject, latest *Assessed) string {
 	}
 
 	commands := latest.repairOf(subject).Commands
-	if d := w.aftermath(latest).discardOf(subject.HandlerID); d != nil {
-		commands = replayCommands(d)
+	a := w.aftermath(latest)
+	if d := a.discardOf(subject.HandlerID); d != nil {
+		commands = a.replayCommands(d)
 	}
 	if len(commands) == 0 { // no command repairs it, or it is over
 		commands = []string{doctorCommand}
