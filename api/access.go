@@ -11,7 +11,7 @@ import (
 )
 
 // setAccess applies the access fields of a request to the source. Omitted fields stay unchanged.
-func setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.Time) error {
+func (s *server) setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.Time) error {
 	if in == nil {
 		return nil
 	}
@@ -23,7 +23,7 @@ func setAccess(ctx context.Context, source *inbox.Source, in *Access, now time.T
 	}
 	overlap := duration(or(in.Overlap, defaultOverlap))
 	replace := func(field string, key inbox.AccessKey, overlap time.Duration) error {
-		if err := checkNewSecret(ctx, field, key.Secret.Reveal()); err != nil {
+		if err := s.checkNewSecret(ctx, field, key.Secret.Reveal()); err != nil {
 			return err
 		}
 		source.AccessKeys = inbox.ReplaceAccessKey(source.AccessKeys, key, now, overlap)

@@ -56,7 +56,7 @@ func settingsConfig(source *inbox.Source) map[string]any {
 }
 
 func (s *server) enterAPIKey(ctx context.Context, source *inbox.Source, text string) error {
-	if err := checkNewSecret(ctx, "api_key", text); err != nil {
+	if err := s.checkNewSecret(ctx, "api_key", text); err != nil {
 		return err
 	}
 	switch {
@@ -100,11 +100,11 @@ func withAPIFields(err error) error {
 // apiKeyChange returns the api_key that an applied entry asks for, or nil if the stored key stays. differs is false if
 // the entry repeats the stored key, which allows it to change what the key is bound to. A token that may not set
 // references can only keep one.
-func apiKeyChange(ctx context.Context, given *string, stored inbox.Secret) (key *string, differs bool) {
+func (s *server) apiKeyChange(ctx context.Context, given *string, stored inbox.Secret) (key *string, differs bool) {
 	switch {
 	case given == nil, *given == storedSecret && stored != "":
 		return nil, false
-	case *given == stored.Reveal() && checkReference(ctx, stored) != nil:
+	case *given == stored.Reveal() && s.checkReference(ctx, stored) != nil:
 		return nil, false
 	case *given == storedSecret:
 		return new(inbox.MissingSecret.Reveal()), true

@@ -20,7 +20,9 @@ type ApplyStore interface {
 	Store
 	// Owners returns the owner that last applied each source and handler.
 	Owners(ctx context.Context) (map[inbox.Object]string, error)
+	// SetOwner records that the owner's file lists the objects, and SetDropped that it no longer lists the handlers.
 	SetOwner(ctx context.Context, by inbox.Actor, owner string, objects []inbox.Object) error
+	SetDropped(ctx context.Context, by inbox.Actor, owner string, handlers []string) error
 	// UnfinishedDeliveries counts the deliveries that would be discarded if the handler were deleted.
 	UnfinishedDeliveries(ctx context.Context, handler int64) (int64, error)
 	// AuthenticRequests counts the quarantined requests that could never be delivered if the source were deleted.
@@ -59,14 +61,6 @@ func Apply(ctx context.Context, c Config, actor string, in *ApplyRequest) (Appli
 	return applied, &Problem{Type: e.kind, Title: p.title, Status: p.status, Detail: some(e.detail), Errors: e.fields}
 }
 
-type applyKey struct{}
-
-// applying returns the request of the apply that an operation is part of, or nil.
-func applying(ctx context.Context) *ApplyRequest {
-	in, _ := ctx.Value(applyKey{}).(*ApplyRequest)
-	return in
-}
-
 // errRollBack ends a transaction that must not be committed although nothing is wrong.
 var errRollBack = errors.New("roll back")
 
@@ -79,7 +73,6 @@ func (s *server) apply(ctx context.Context, in *ApplyRequest) (Applied, error) {
 	if or(in.DiscardUnfinished, false) && !or(in.Prune, false) {
 		return Applied{}, invalid("discard_unfinished", "is allowed only with prune")
 	}
-	ctx = context.WithValue(ctx, applyKey{}, in)
 	probes := &brokerProbes{ping: s.cfg.Ping, results: make(map[brokerProbe]inbox.Result)}
 	var audited []string
 	for {
@@ -97,6 +90,7 @@ func (s *server) apply(ctx context.Context, in *ApplyRequest) (Applied, error) {
 		})
 		if a != nil && !slices.Equal(a.compared, audited) { // a refusal can show the result of a comparison too
 			by := actor(ctx)
+			by.Reason = or(in.Reason, "")
 			by.Note = "compared secrets and changed nothing"
 			if err := s.cfg.Store.AuditDryRun(ctx, by, in.Owner, a.compared); err != nil {
 				return Applied{}, err
@@ -208,7 +202,7 @@ func newApplier(c Config, store ApplyStore, in *ApplyRequest, probes *brokerProb
 	for _, path := range or(in, ApplyRequest{}).Expanded { // connect has no request of an apply
 		a.expanded[path] = true
 	}
-	a.api = &server{cfg: c, warnings: &a.warnings}
+	a.api = &server{cfg: c, warnings: &a.warnings, takesMissing: true, file: in}
 	return a
 }
 
@@ -366,6 +360,14 @@ func (a *applier) refusal() error {
 
 func (a *applier) note(path, format string, args ...any) {
 	a.result.Notes = append(a.result.Notes, FieldError{Field: path, Detail: fmt.Sprintf(format, args...)})
+}
+
+// noteKept reports a stored value that stays because an entry omits it, unless a new entry would get the same.
+func (a *applier) noteKept(path string, object inbox.Object, setting string, has, fresh any) {
+	if !slices.Equal(toJSON(has), toJSON(fresh)) {
+		a.note(path, "The %s still has %s: %s, but a new one would get %s. Write the value that you want in its entry.",
+			object, setting, toJSON(has), toJSON(fresh))
+	}
 }
 
 // noteFault reports why the secrets of a source or handler can't be used, if they can't.

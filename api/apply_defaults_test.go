@@ -123,13 +123,18 @@ func TestRevertOfAFile(t *testing.T) {
 	g.applyFile(t, 200, sources(`, "variant": "event-action"`, `, "variant": "thin"`),
 		handlerEntry("books", "books", "pay", `, "ordering": "key"`), "!still has")
 
-	g.applyFile(t, 200, sources("", ""), books, "!code still has", "Write variant: by-payment", "ordering: none")
+	g.applyFile(t, 200, sources("", ""), books, "!code still has", "variant: thin, but a new one would get by-payment",
+		"!books still has")
+	g.wantStored(t, `SELECT concat_ws(' ', when_parked, pass_rejected) FROM handler`, "skip t")
 	g.wantStored(t, `SELECT variant FROM source WHERE name = 'code'`, "")
 
 	const named = `, "variant": "objects", "tenant_key": "{json:shop}", "settings": {"duplicate": {"own_message": true}}`
 	g.applyFile(t, 200, sources("", named), books, "!pay still has")
-	g.applyFile(t, 200, sources("", ""), books, "!has variant", "Write tenant_key: {json:account}", "Write settings: ",
-		"Write when_parked: skip, pass_rejected: true, pass_after: 5s")
+	g.applyFile(t, 200, sources("", ""), books, "has variant: objects", "would get {json:account}", "has settings: ")
+
+	const declined = `, "variant": "by-payment", "tenant_key": "", "settings": {"duplicate": false}`
+	g.applyFile(t, 200, sources("", declined), books)
+	g.applyFile(t, 200, sources("", ""), books, "!has variant", "has tenant_key: , but", "has settings: {duplicate:false}")
 }
 
 func TestChosenSettingsAreNoOldDefaults(t *testing.T) {
@@ -144,4 +149,48 @@ func TestChosenSettingsAreNoOldDefaults(t *testing.T) {
 	file("", "")
 	file(`, "tenant_key": ""`, `, "keep_answers": false`)
 	g.wantStored(t, old, "")
+}
+
+func TestNoChangeOpensASourceUnasked(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	const key = `"44782DEF547AAA06C910C43932B1EB0C71FC68D9D0C057550C48EC2ACF6BA056"`
+	const adyen = `"provider": "adyen", "secrets": [` + key + `]`
+	g.applyFile(t, 200, sourceEntry("pay", `"provider": "adyen", "mock": true`), "")
+	g.applyFile(t, 422, sourceEntry("pay", adyen), "", "sources[0].access", "anybody could send")
+	g.must(t, 422, "PATCH", "/api/v1/sources/pay", `{"secrets": [`+key+`]}`)
+	g.must(t, 422, "POST", "/api/v1/sources/pay/secrets", `{"secret": `+key+`}`)
+	g.must(t, 422, "POST", "/api/v1/sources/pay/secrets/rotate", `{"secret": `+key+`}`)
+	g.applyFile(t, 200, sourceEntry("pay", adyen+`, "access": {"path_token": ""}`), "")
+	g.applyFile(t, 200, sourceEntry("pay", adyen), "")
+	g.applyFile(t, 200, sourceEntry("pay", adyen+`, "silent_after": "1h"`), "")
+	g.applyFile(t, 422, sourceEntry("pay", `"provider": "none", "secrets": []`), "", "anybody could send")
+
+	for name, c := range map[string]struct{ source, change, access string }{
+		"token":    {`"provider": "token", "secrets": ["0123456789abcdef"]`, `"provider": "none", "secrets": [], `, ""},
+		"networks": {`"provider": "none", "access": {"networks": ["10.0.0.0/8"]}`, "", `"networks": []`},
+		"password": {`"provider": "none", "access": {"username": "u", "password": "0123456789abcdef"}`, "", `"username": ""`},
+	} {
+		g.must(t, 201, "POST", "/api/v1/sources", sourceEntry(name, c.source))
+		g.must(t, 422, "PATCH", "/api/v1/sources/"+name, `{`+c.change+`"access": {`+c.access+`}}`)
+		asked := strings.TrimPrefix(c.access+`, "path_token": ""`, ", ")
+		g.must(t, 200, "PATCH", "/api/v1/sources/"+name, `{`+c.change+`"access": {`+asked+`}}`)
+	}
+}
+
+func TestOnlyAStoredTypeBeginsWithAnExclamationMark(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	file := func(status int, types string) {
+		t.Helper()
+		books := handlerEntry("books", "books", "pay", `, "message_types": `+types)
+		g.applyFile(t, status, sourceEntry("pay", newStripe), books)
+	}
+	file(422, `["*", "!a"]`)
+	file(200, `["*"]`)
+	g.must(t, 422, "PATCH", "/api/v1/handlers/books", `{"message_types": ["*", "!a"]}`)
+	g.must(t, 422, "PATCH", "/api/v1/sources/pay", `{"ignore_unrouted": ["!a"]}`)
+	g.execute(t, `UPDATE handler SET message_types = '{*,!a}'`)
+	file(200, `["b", "!a"]`)
+	file(422, `["!b", "!a"]`)
 }

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -108,16 +108,21 @@ func (a *applier) createHandler(ctx context.Context, entry *NewHandler) (generat
 		return "", err
 	}
 	a.takeOver(h, &in)
-	response, err := a.api.createHandler(ctx, h, &in)
-	if created, ok := response.(CreateHandler201JSONResponse); ok && in.Secrets == nil {
-		generated = created.Secret
+	if in.Secrets == nil && h.Secrets == nil {
+		generated = newSigningSecret()
+		h.Secrets = []inbox.Secret{inbox.Secret(generated)}
 	}
+	_, err = a.api.storeHandler(ctx, h, &in) // it has passed its warnings on
 	return generated, err
 }
 
 // changeHandler reports whether the entry differs from the stored handler.
 func (a *applier) changeHandler(ctx context.Context, path string, stored *inbox.Handler, in *NewHandler) (bool, error) {
-	wanted := requestedHandler(in)
+	fresh, err := a.api.newHandler(ctx, in)
+	if err != nil {
+		return false, err
+	}
+	wanted := new(*fresh)
 	wanted.Paused = or(in.Paused, stored.Paused) // a restart with --apply must not undo a pause during an incident
 	if in.Paused == nil && stored.Paused {
 		a.note(path, "The handler %s stays paused. Write paused: false to resume it.", in.Name)
@@ -126,11 +131,13 @@ func (a *applier) changeHandler(ctx context.Context, path string, stored *inbox.
 		a.note(path, "The handler %s keeps its credentials. Write credentials: {} to remove them.", in.Name)
 	}
 	defaults.KeepHandler(wanted, stored, namedIn(in))
-	if err := a.noteKeptSettings(ctx, path, wanted, in); err != nil {
-		return false, err
+	object := inbox.Object{Kind: inbox.KindHandler, Name: in.Name}
+	a.noteKept(path, object, "check_answer", wanted.CheckAnswer, fresh.CheckAnswer)
+	if !ignoresBodyForm(wanted) && wanted.Transform == "" {
+		a.noteKept(path, object, "body_form", wanted.BodyForm, fresh.BodyForm)
 	}
-	if err := checkDependent(wanted); err != nil {
-		return false, err // the change names only what differs, so ChangeHandler would drop the setting
+	if err := validation.Dependent(wanted); err != nil {
+		return false, orInvalid(err) // the change names only what differs, so ChangeHandler would drop the setting
 	}
 	if !urlChanged(wanted.URL, stored.URL, stored.SecretURL) || keepsAlertURL(wanted, stored) {
 		wanted.URL = stored.URL
@@ -161,49 +168,12 @@ func (a *applier) changeHandler(ctx context.Context, path string, stored *inbox.
 	return differs || secrets != nil, err
 }
 
-// noteKeptSettings reports the stored values that somebody has named, and that stay although the entry omits them. They
-// are neither what the entry would get as a new handler, nor the defaults of earlier releases.
-func (a *applier) noteKeptSettings(ctx context.Context, path string, kept *inbox.Handler, in *NewHandler) error {
-	fresh, err := a.api.newHandler(ctx, in)
-	if err != nil {
-		return err
-	}
-
-	entryOf := func(h *inbox.Handler) entry { return settingsEntry(inbox.HandlerSettings(h)) }
-	old := defaults.NewHandler("")
-	keepsOrder := in.Ordering == nil && kept.Ordering == inbox.OrderingKey
-	if keepsOrder { // earlier releases gave no order, so their defaults don't explain a strict one
-		old.WhenParked = fresh.WhenParked
-		old.PassRejected = fresh.PassRejected
-		old.PassAfter = fresh.PassAfter
-	}
-
-	asNew := entryOf(fresh)
-	var has, write []string
-	for _, f := range entryOf(kept).without(asNew).without(entryOf(old)) {
-		if slices.Contains(defaults.HandlerSettings, f.name) {
-			has = append(has, fmt.Sprintf("%s: %s", f.name, f.value))
-			write = append(write, fmt.Sprintf("%s: %s", f.name, asNew.value(f.name)))
-		}
-	}
-	if len(has) == 0 {
-		return nil
-	}
-
-	advice := strings.Join(write, ", ") + " to change that"
-	if keepsOrder && fresh.Ordering == inbox.OrderingKey && kept.WhenParked != fresh.WhenParked {
-		advice += ", or ordering: none to end its order"
-	}
-	a.note(path, "The handler %s still has %s. Write %s.", in.Name, strings.Join(has, ", "), advice)
-	return nil
-}
-
 // setSigningSecrets replaces a handler's signing secrets with the entry's, in which *** was expanded.
 func (a *applier) setSigningSecrets(ctx context.Context, in *NewHandler, secrets []string) error {
-	if err := checkNewSecrets(ctx, in.Secrets); err != nil {
+	if err := a.api.checkNewSecrets(ctx, in.Secrets); err != nil {
 		return err
 	}
-	_, err := a.api.changeHandlerSecrets(ctx, actor(ctx), inbox.HandlerSecretRotate, in.Name,
+	_, err := a.api.changeHandlerSecrets(ctx, a.api.author(ctx), inbox.HandlerSecretRotate, in.Name,
 		func(h *inbox.Handler, _ time.Time) error {
 			h.Secrets = toSecrets(secrets)
 			for i := range h.SecretInfo {

@@ -45,11 +45,14 @@ func (a *applier) settleOwnership(ctx context.Context, owners map[inbox.Object]s
 		}
 	}
 	var adopted, omitted []inbox.Object
-	taken, others := map[string]int{}, map[string]int{} // by owner
+	taken := map[string]int{}  // by owner
+	others := map[string]int{} // by owner
 	for _, object := range sortedObjects(a.declared) {
 		if former := owners[object]; former != owner {
 			adopted = append(adopted, object)
 			taken[former]++
+		} else if object.Kind == inbox.KindHandler && or(a.formerHandlers[object.Name], inbox.Handler{}).Dropped {
+			adopted = append(adopted, object)
 		}
 	}
 	for _, object := range sortedObjects(owners) {
@@ -66,22 +69,71 @@ func (a *applier) settleOwnership(ctx context.Context, owners map[inbox.Object]s
 		a.note("", "The owner %q takes over entries that other owners applied last: %s.", owner, countsText(taken))
 	}
 	if len(adopted) > 0 {
-		if err := a.store.SetOwner(ctx, actor(ctx), owner, adopted); err != nil {
+		if err := a.store.SetOwner(ctx, a.api.author(ctx), owner, adopted); err != nil {
 			return err
 		}
 	}
+	handlers = a.withOwner(handlers, owner)
 	if !or(a.in.Prune, false) {
-		for _, object := range omitted {
-			a.note("", "The %s was applied before and is no longer listed. --prune deletes it.", object)
-		}
-		a.noteTwins(ctx, handlers, nil)
-		return nil
+		return a.drop(ctx, omitted, handlers, owner)
 	}
 	if len(others) > 0 {
 		a.note("", "Only entries of the owner %q are pruned. Other owners keep theirs: %s.", owner, countsText(others))
 	}
 	a.noteTwins(ctx, handlers, omitted)
 	return a.prune(ctx, omitted, handlers)
+}
+
+// withOwner returns the handlers as they are once the listed ones have their owner. A dry run doesn't store that.
+func (a *applier) withOwner(stored []*inbox.Handler, owner string) []*inbox.Handler {
+	handlers := make([]*inbox.Handler, len(stored))
+	for i, h := range stored {
+		handlers[i] = new(*h)
+		if a.declared[inbox.Object{Kind: inbox.KindHandler, Name: h.Name}] != "" {
+			handlers[i].Owner = owner
+			handlers[i].Dropped = false
+		}
+	}
+	return handlers
+}
+
+// drop reports the owner's entries that are no longer listed, and marks the handlers among them; see Handler.Replaces.
+func (a *applier) drop(ctx context.Context, omitted []inbox.Object, handlers []*inbox.Handler, owner string) error {
+	byName := make(map[string]*inbox.Handler, len(handlers))
+	byURL := make(map[string][]*inbox.Handler)
+	for _, h := range handlers {
+		byName[h.Name] = h
+		byURL[h.WholeURL()] = append(byURL[h.WholeURL()], h)
+	}
+
+	var names []string
+	for _, object := range omitted {
+		a.note("", "The %s was applied before and is no longer listed. --prune deletes it.", object)
+		h := byName[object.Name]
+		if object.Kind != inbox.KindHandler || h == nil || checkSubscriptions(scope(ctx), h.Sources) != nil {
+			continue
+		}
+		if !h.Dropped {
+			names = append(names, h.Name)
+		}
+		h.Dropped = true
+	}
+	for _, h := range handlers {
+		if !h.Dropped || h.Owner != owner || !scope(ctx).Everything() {
+			continue // a team's dry run must not show whether it has guessed the secret in a URL
+		}
+		sharing := byURL[h.WholeURL()]
+		if i := slices.IndexFunc(sharing, func(other *inbox.Handler) bool { return other.Replaces(h) }); i >= 0 {
+			a.note("", "The handler %s finishes its backlog, and skips each new message that %s sends to the same URL.",
+				h.Name, sharing[i].Name)
+		}
+	}
+	a.noteTwins(ctx, handlers, nil)
+
+	if len(names) == 0 {
+		return nil
+	}
+	return a.store.SetDropped(ctx, a.api.author(ctx), owner, names)
 }
 
 // noteTwins reports the handlers that aren't listed and stay, although a listed one sends their messages too.

@@ -12,7 +12,7 @@ import (
 )
 
 // A new name in a file is a new source or handler, but the app is the same. With the defaults of a new one, that app
-// could get another body or type and miss every event. So the new one keeps the settings that the entry omits.
+// could get another body or type and miss every event. So the new one keeps the settings that decide those.
 
 // formers has what was stored before an apply.
 type formers struct {
@@ -20,21 +20,17 @@ type formers struct {
 	droppedSources []*inbox.Source   // the owner has applied them before, and no longer lists them
 	formerNames    map[string]string // of the renamed sources, by their new names
 
-	formerHandlers map[string]*inbox.Handler  // by name; a new name has the handler that it replaces
-	byURL          map[string][]formerHandler // by the masked URL
-	moved          []*inbox.Handler           // dropped, and no new entry has their URL
-}
-
-// formerHandler is a handler that was stored before an apply.
-type formerHandler struct {
-	*inbox.Handler
-	isDropped bool // the owner has applied it before, and no longer lists it
+	formerHandlers map[string]*inbox.Handler   // by name; a new name has the handler that it replaces
+	byURL          map[string][]*inbox.Handler // by the masked URL
+	dropped        map[string]bool             // by name: the owner has applied it before, and no longer lists it
+	moved          []*inbox.Handler            // dropped, and no new entry has their URL
 }
 
 // entryHead has the fields by which an entry is recognised.
 type entryHead struct {
 	Name        string       `json:"name"`
 	URL         string       `json:"url"`
+	Sources     []string     `json:"sources"`
 	Credentials *Credentials `json:"credentials"`
 }
 
@@ -135,14 +131,16 @@ func (a *applier) indexFormerHandlers(ctx context.Context, owners map[inbox.Obje
 	}
 
 	owner := ownerOf(ctx, a.in.Owner)
-	a.byURL = make(map[string][]formerHandler)
+	a.byURL = make(map[string][]*inbox.Handler)
+	a.dropped = make(map[string]bool)
 	for _, h := range handlers {
 		if !scope(ctx).Handler(h.Name) || h.Format != "" {
 			continue
 		}
 		isDropped := listed[h.Name] == nil && owners[inbox.Object{Kind: inbox.KindHandler, Name: h.Name}] == owner
+		a.dropped[h.Name] = isDropped
 		if isDropped || !h.Pull { // a second pull handler is for other workers
-			a.byURL[h.URL] = append(a.byURL[h.URL], formerHandler{h, isDropped})
+			a.byURL[h.URL] = append(a.byURL[h.URL], h)
 		}
 		if isDropped && !newURLs[h.URL] {
 			a.moved = append(a.moved, h)
@@ -151,23 +149,20 @@ func (a *applier) indexFormerHandlers(ctx context.Context, owners map[inbox.Obje
 	return nil
 }
 
-// takeOver gives a new handler the settings of the stored one that it replaces, or at least its app's body_form.
+// takeOver gives a new handler what its app expects, judging by the stored handlers of that app.
 func (a *applier) takeOver(h *inbox.Handler, in *NewHandler) {
-	atURL := a.byURL[inbox.MaskURL(in.URL, toCredentials(in.Credentials))]
-	if former := renamedFrom(atURL, in); former != nil {
-		a.formerHandlers[in.Name] = former
-		defaults.KeepHandler(h, former, namedIn(in))
-		a.warnings = append(a.warnings, "The handler "+in.Name+" seems to replace "+former.Name+", so it has the same "+
-			"order, breaker and body_form, unless its entry names them.")
-		return
-	}
-
 	var sameApp []*inbox.Handler
-	for _, former := range atURL {
-		if !former.Pull {
-			sameApp = append(sameApp, former.Handler)
+	for _, former := range a.byURL[inbox.MaskURL(in.URL, toCredentials(in.Credentials))] {
+		if !former.Pull || slices.ContainsFunc(in.Sources, former.SubscribesTo) {
+			sameApp = append(sameApp, former)
 		}
 	}
+	hasSameTypes := func(former *inbox.Handler) bool { return slices.Equal(former.MessageTypes, h.MessageTypes) }
+	sameApp = preferring(preferring(sameApp, hasSameTypes), a.isDropped)
+	if i := slices.IndexFunc(sameApp, a.isDropped); i >= 0 {
+		a.replace(sameApp[i], h, in)
+	}
+
 	for _, former := range a.moved {
 		hadSource := func(name string) bool {
 			return former.SubscribesTo(name) || slices.Contains(former.Sources, a.formerNames[name])
@@ -182,34 +177,32 @@ func (a *applier) takeOver(h *inbox.Handler, in *NewHandler) {
 	}
 }
 
-// renamedFrom returns the handler with a new entry's URL that the entry most probably replaces, or nil.
-func renamedFrom(atURL []formerHandler, in *NewHandler) (found *inbox.Handler) {
-	best := 0
-	for _, former := range atURL {
-		mayBeReplaced := former.isDropped || !former.SafeDefaults // a rename in two steps keeps the old handler listed
-		if likeness := former.likeness(in); mayBeReplaced && likeness > best {
-			best = likeness
-			found = former.Handler
+func (a *applier) isDropped(h *inbox.Handler) bool { return a.dropped[h.Name] }
+
+// preferring moves the handlers for which holds is true to the front.
+func preferring(handlers []*inbox.Handler, holds func(*inbox.Handler) bool) (sorted []*inbox.Handler) {
+	for _, h := range handlers {
+		if holds(h) {
+			sorted = append(sorted, h)
 		}
 	}
-	return found
+	return append(sorted, slices.DeleteFunc(slices.Clone(handlers), holds)...)
 }
 
-// likeness ranks the handlers with an entry's URL. It is 0 if the entry can't be a new name for the handler.
-func (f formerHandler) likeness(in *NewHandler) (rank int) {
-	sharesSource := slices.ContainsFunc(in.Sources, f.SubscribesTo)
-	isSameApp := sharesSource || (f.isDropped && !f.Pull) // the source may have a new name too
-	if !isSameApp {
-		return 0
+// replace lets a new handler follow a dropped one at its URL. That one stops sending, so the app must accept the new
+// one's signature, and its answers must mean the same.
+func (a *applier) replace(dropped, h *inbox.Handler, in *NewHandler) {
+	var taken []string
+	if in.Secrets == nil && dropped.WholeURL() == in.URL && dropped.SecretFault == "" {
+		h.Secrets = permanentSecrets(dropped.SecretInfo)
+		taken = append(taken, "signing secret")
 	}
-
-	hasSameTypes := slices.Equal(f.MessageTypes, in.MessageTypes) ||
-		(in.MessageTypes == nil && slices.Equal(f.MessageTypes, []string{"*"}))
-	for _, holds := range []bool{f.isDropped, sharesSource, hasSameTypes} { // the first weighs most
-		rank *= 2
-		if holds {
-			rank++
-		}
+	if in.CheckAnswer == nil && h.CheckAnswer && dropped.AsProvider && !dropped.CheckAnswer {
+		h.CheckAnswer = false
+		taken = append(taken, "check_answer")
 	}
-	return rank
+	if len(taken) > 0 {
+		a.warnings = append(a.warnings, fmt.Sprintf("The handler %s seems to replace %s, so it has the same %s.",
+			in.Name, dropped.Name, strings.Join(taken, " and ")))
+	}
 }

@@ -9,6 +9,17 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
+func isMissing(s inbox.Secret) bool { return s == inbox.MissingSecret }
+
+// mapSecrets is Credentials.Map for a function that can't fail. c may be nil.
+func mapSecrets(c *inbox.Credentials, f func(inbox.Secret) inbox.Secret) *inbox.Credentials {
+	if c == nil {
+		return nil
+	}
+	mapped, _ := c.Map(func(s inbox.Secret) (inbox.Secret, error) { return f(s), nil })
+	return mapped
+}
+
 // withStored returns a list of secrets with the stored ones in place of ***.
 func withStored(given []string, stored []inbox.Secret) []string {
 	at := slices.Index(given, storedSecret)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
+	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
@@ -28,8 +30,11 @@ func (a *applier) applySource(ctx context.Context, path string, in *NewSource) e
 	a.namesVariant[in.Name] = or(in.Variant, "") != ""
 	changed := true
 	var guessed guesses
+	var stored inbox.Source // without the decoys of a dry run
 	before, err := a.store.Source(ctx, in.Name)
 	if err == nil {
+		stored = *before
+		stored.Secrets = slices.Clone(before.Secrets)
 		if kafkagroup.Missing(before.Queue) && or(in.Queue, "") == kafkagroup.Named(before.Queue) {
 			in.Queue = new(before.Queue) // an export names the group that the source already has
 		}
@@ -52,6 +57,11 @@ func (a *applier) applySource(ctx context.Context, path string, in *NewSource) e
 	after, err := a.store.Source(ctx, in.Name)
 	if err != nil {
 		return err
+	}
+	if before != nil {
+		if err := a.checkOpenEntry(&stored, after, in); err != nil {
+			return err
+		}
 	}
 	a.noteFault(path, object, after.MissingSecrets(), after.SecretFault)
 	a.noteAPIKey(path, after)
@@ -85,20 +95,16 @@ func (a *applier) applySource(ctx context.Context, path string, in *NewSource) e
 func (a *applier) createSource(ctx context.Context, entry *NewSource) (err error) {
 	in := *entry
 	in.Secrets = withStored(in.Secrets, []inbox.Secret{inbox.MissingSecret})
-	in.APIKey, _ = apiKeyChange(ctx, in.APIKey, "")
-	if in.Access, err = accessChange(in.Access, &inbox.Source{}); err != nil {
+	in.APIKey, _ = a.api.apiKeyChange(ctx, in.APIKey, "")
+	if in.Access, err = a.accessChange(in.Access, &inbox.Source{}); err != nil {
 		return err
-	}
-	if given := or(entry.Access, Access{}); given.PathToken != nil && *given.PathToken == "" {
-		// It asks for an open URL, but accessChange has seen no change in it.
-		access := or(in.Access, Access{})
-		access.PathToken = given.PathToken
-		in.Access = &access
 	}
 	if in.Credentials, err = credentialsChange(in.Credentials, nil); err != nil {
 		return err
 	}
-	_, err = a.api.createSource(ctx, a.newSource(&in), &in)
+
+	source := a.newSource(&in)
+	err = a.api.completeSource(ctx, source, &in)
 	if refusal, ok := errors.AsType[*apiError](err); ok && in.Secrets == nil {
 		for i, f := range refusal.fields {
 			if f.Field == "secrets" {
@@ -106,7 +112,16 @@ func (a *applier) createSource(ctx context.Context, entry *NewSource) (err error
 			}
 		}
 	}
-	return err
+	err = cmp.Or(err, a.checkOpenEntry(&inbox.Source{}, source, entry), orInvalid(validation.NamedGroup(source, "")))
+	if err != nil {
+		return err
+	}
+
+	if err := a.store.CreateSource(ctx, a.api.author(ctx), source); err != nil {
+		return orNameTaken(err, "source", in.Name)
+	}
+	a.api.sqsSourceWarnings(ctx, source)
+	return nil
 }
 
 // wantedSource returns the settings that an entry asks for. An omitted setting has its default, except as noted.
@@ -155,26 +170,26 @@ func (a *applier) wantedSource(path string, stored *inbox.Source, in *NewSource)
 	return wanted, nil
 }
 
-// noteKeptOfSheet is like noteKeptSettings, for the defaults of a source's sheet.
+// noteKeptOfSheet reports each setting that stays because the entry omits it, and that a new source wouldn't get.
+// They decide the ids and keys of messages, so neither value can be chosen in silence.
 func (a *applier) noteKeptOfSheet(path string, kept *inbox.Source, in *NewSource) {
-	note := func(setting string, has, fresh any) {
-		a.note(path, "The source %s still has %s: %s. Write %s: %s to change it.", in.Name, setting, toJSON(has), setting,
-			toJSON(fresh))
-	}
-	if or(in.Variant, "") == "" && !a.api.hasVariantByDefault(kept) {
-		note("variant", kept.Variant, a.api.defaultVariant(kept.Provider))
+	catalog := a.api.cfg.Catalog
+	object := inbox.Object{Kind: inbox.KindSource, Name: in.Name}
+	if or(in.Variant, "") == "" {
+		fresh := &inbox.Source{Provider: kept.Provider, Variant: catalog.DefaultVariant(kept.Provider)}
+		a.noteKept(path, object, "variant", a.api.variantOf(kept).Name, a.api.variantOf(fresh).Name)
 	}
 
-	sheet := defaults.OfSheet(a.api.cfg.Catalog, kept)
-	if in.TenantKey == nil && kept.TenantKey != "" && kept.TenantKey != sheet.TenantKey {
-		note("tenant_key", kept.TenantKey, sheet.TenantKey)
+	sheet := defaults.OfSheet(catalog, kept)
+	if in.TenantKey == nil {
+		a.noteKept(path, object, "tenant_key", kept.TenantKey, sheet.TenantKey)
 	}
 	if or(in.Mock, false) {
 		return // it keeps all its settings
 	}
-	members := sheet.KeptMembers(kept.Settings, or(in.Settings, nil))
+	members := sheet.KeptMembers(defaults.ExplicitSettings(catalog, kept), or(in.Settings, nil))
 	for _, name := range slices.Sorted(maps.Keys(members)) {
-		note("settings", entry{{name, members[name]}}, entry{{name, sheet.Settings[name]}})
+		a.noteKept(path, object, "settings", entry{{name, members[name]}}, entry{{name, sheet.Settings[name]}})
 	}
 }
 
@@ -194,7 +209,7 @@ func (a *applier) changeSource(ctx context.Context, path string, stored *inbox.S
 	if wanted.Provider != stored.Provider || wanted.Variant != stored.Variant {
 		change.Variant = &wanted.Variant
 	}
-	if change.Access, err = accessChange(in.Access, stored); err != nil {
+	if change.Access, err = a.accessChange(in.Access, stored); err != nil {
 		return false, err
 	}
 	if change.Credentials, err = credentialsChange(in.Credentials, stored.Credentials); err != nil {
@@ -202,7 +217,7 @@ func (a *applier) changeSource(ctx context.Context, path string, stored *inbox.S
 	}
 	a.noteOmitted(path, in, stored)
 	var newKey bool
-	change.APIKey, newKey = apiKeyChange(ctx, in.APIKey, stored.APIKey)
+	change.APIKey, newKey = a.api.apiKeyChange(ctx, in.APIKey, stored.APIKey)
 	differs = differs || change.Access != nil || change.Credentials != nil || newKey
 	if change.Credentials == nil && wanted.Queue != stored.Queue {
 		change.Credentials = repeatedCredentials(in.Credentials, stored.Credentials)
@@ -256,12 +271,12 @@ func (a *applier) noteOmitted(path string, in *NewSource, stored *inbox.Source) 
 }
 
 // accessChange returns the part of an entry's access that differs from the stored source, or nil.
-func accessChange(in *Access, stored *inbox.Source) (*Access, error) {
+func (a *applier) accessChange(in *Access, stored *inbox.Source) (*Access, error) {
 	given := or(in, Access{})
 	change := Access{}
 	var wanted inbox.Source
 	// Only keys can fail.
-	_ = setAccess(context.Background(), &wanted, &Access{Networks: given.Networks}, time.Time{})
+	_ = a.api.setAccess(context.Background(), &wanted, &Access{Networks: given.Networks}, time.Time{})
 	if !slices.Equal(wanted.Networks, stored.Networks) {
 		change.Networks = given.Networks
 	}

@@ -21,12 +21,6 @@ func (s *server) sourcesFor(ctx context.Context, needed bool) ([]*inbox.Source, 
 	return s.cfg.Store.Sources(ctx)
 }
 
-// checkAsProvider refuses the settings that contradict as_provider. The caller has checked that the token is an admin
-// of all the handler's sources; see checkSubscriptions.
-func (s *server) checkAsProvider(h *inbox.Handler) error {
-	return orInvalid(asprovider.Check(h))
-}
-
 // showOneHandler is like handlersWithHealth, and adds the warnings about as_provider.
 func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew bool) HandlerView {
 	shown := s.handlersWithHealth(ctx, h)[0]
@@ -44,7 +38,7 @@ func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew boo
 
 // suggestAsProvider advises as_provider for a new handler that may need it, unless the caller has made that choice.
 func (s *server) suggestAsProvider(ctx context.Context, h *inbox.Handler, choice *bool) []string {
-	if choice != nil || applying(ctx) != nil {
+	if choice != nil {
 		return nil
 	}
 	if advice, ok := asprovider.Suggest(ctx, s.cfg.AsProvider.Sheets, h, s.visibleSources(ctx)); ok {

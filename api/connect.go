@@ -22,6 +22,9 @@ func (s *server) ConnectProvider(
 	if !inbox.IsWebURL(in.URL) {
 		return nil, invalid("url", "must be an http or https URL")
 	}
+	if err := s.checkUnmasked("url", in.URL); err != nil {
+		return nil, err
+	}
 	c := &connection{handler: NewHandler{
 		Name: or(in.Handler, in.Source.Name), URL: in.URL, Sources: []string{in.Source.Name},
 		Concurrency: in.Concurrency, MaxConcurrency: in.MaxConcurrency,
@@ -152,8 +155,7 @@ func setChoices(request any, choices []connect.Choice) error {
 // createConnection is unlike an apply: it changes nothing that exists, and sets no owner.
 func (a *applier) createConnection(ctx context.Context, c *connection) (*inbox.Source, *inbox.Handler, error) {
 	if c.source != nil {
-		// Only an apply may store a missing secret.
-		if err := a.createSource(context.WithValue(ctx, applyKey{}, &ApplyRequest{}), c.source); err != nil {
+		if err := a.createSource(ctx, c.source); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -162,15 +164,24 @@ func (a *applier) createConnection(ctx context.Context, c *connection) (*inbox.S
 	if err != nil {
 		return nil, nil, err
 	}
+	if c.source != nil {
+		if err := a.api.checkAmongOthers(ctx, source); err != nil {
+			return nil, nil, err
+		}
+	}
 	reach, err := a.store.Reach(ctx, scope(ctx)) // it must have the new source
 	if err != nil {
 		return nil, nil, err
 	}
 	a.entry.subscribed = to.Sources
 	a.entry.byName = map[string]*inbox.Source{source.Name: source}
-	if _, err := a.createHandler(context.WithValue(ctx, reachKey{}, reach), to); err != nil {
+	ctx = context.WithValue(ctx, reachKey{}, reach)
+	if _, err := a.createHandler(ctx, to); err != nil {
 		return nil, nil, err
 	}
 	h, err := a.store.Handler(ctx, to.Name)
+	if err == nil {
+		a.warnings = append(a.warnings, a.api.sameURLWarnings(ctx, h)...)
+	}
 	return source, h, err
 }

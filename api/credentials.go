@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -45,7 +46,7 @@ func toCredentials(in *Credentials) *inbox.Credentials {
 
 // checkHandler refuses a handler whose secrets, credentials or URL can't be used for deliveries.
 func (s *server) checkHandler(h *inbox.Handler) error {
-	return orInvalid(s.cfg.Checker.CheckHandler(withEnteredParts(h)))
+	return orInvalid(validation.HandlerSecrets(s.cfg.Checker, h))
 }
 
 // credentialsRequired is the error for a URL change that would reuse the stored credentials. Without this rule, a

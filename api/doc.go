@@ -5,9 +5,9 @@
 // permissions.go and scope.go decide what its token allows, request_checks.go and validate.go check the request, and
 // problem.go turns errors into responses. store.go declares what the API needs of the database.
 //
-// An operation is a method in the file of its subject, and its comment names the route, such as "GET /messages". A
-// check of settings that depend on each other has the setting's name, as keep_path.go has. The files apply*.go apply a
-// configuration file in one transaction, and the files *_restrictions.go say what a limited token may not set.
+// An operation is a method in the file of its subject, and its comment names the route, such as "GET /messages". The
+// package validation has the rules for sources and handlers. The files apply*.go apply or check a configuration file,
+// and the files *_restrictions.go say what a limited token may not set.
 //
 // It is a part of the server, and promises nothing to other programs. They use the package client.
 package api

@@ -77,11 +77,7 @@ func (s *server) defaultOrderWarnings(ctx context.Context, before, h *inbox.Hand
 		return nil
 	}
 
-	advice := "To change it, "
-	if applying(ctx) != nil {
-		advice = "To change it, write these settings in its entry, or "
-	}
-	advice += audience.Choose(ctx, orderTexts[wanted].settings,
+	advice := "To change it, " + audience.Choose(ctx, orderTexts[wanted].settings,
 		"run: inboxd handlers change "+h.Name+" "+orderTexts[wanted].flags)
 	return []string{"The handler " + h.Name + " still " + orderTexts[has].state + ". A new handler like it " +
 		orderTexts[wanted].state + ", " + orderTexts[wanted].reason + ". " + advice}

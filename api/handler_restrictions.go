@@ -28,7 +28,7 @@ func checkInstanceAccess(ctx context.Context, h *inbox.Handler) error {
 	if address, _ := sqsurl.Of(h.URL); address.Role {
 		return forbidden("With auth=role, inboxd would write to the queue with the machine's role." + needsFullScope)
 	}
-	if u := queueURL(h.URL); u != nil && !identifiesUser(u, h.Credentials) {
+	if u := inbox.QueueURLOf(h.URL); u != nil && !identifiesUser(u, h.Credentials) {
 		return forbidden("Without credentials, or as RabbitMQ's guest user, inboxd would write to the queue with the " +
 			"instance's own access." + needsFullScope)
 	}
@@ -41,7 +41,7 @@ func (s *server) checkTarget(ctx context.Context, h *inbox.Handler) error {
 	if err := checkInstanceAccess(ctx, h); err != nil || scope(ctx).Everything() {
 		return err
 	}
-	if u := queueURL(h.URL); u != nil && s.ignoresCredentials(ctx, u, h) {
+	if u := inbox.QueueURLOf(h.URL); u != nil && s.ignoresCredentials(ctx, u, h) {
 		return forbidden("The broker accepts connections without checking the credentials, so inboxd would write to the " +
 			"queue with the instance's own access." + needsFullScope)
 	}
@@ -57,19 +57,19 @@ func (s *server) checkChangedTarget(ctx context.Context, name string, in *Handle
 	if err != nil {
 		return orNotFound(err, "handler", name)
 	}
-	if changed, err := setTarget(ctx, h, in); err != nil || !changed {
+	if changed, err := s.setTarget(ctx, h, in); err != nil || !changed {
 		return nil // the change itself reports the error
 	}
 	return s.checkTarget(ctx, h)
 }
 
 // setTarget applies the URL and the credentials of a change to a handler, and reports whether they changed.
-func setTarget(ctx context.Context, h *inbox.Handler, in *HandlerChange) (changed bool, err error) {
+func (s *server) setTarget(ctx context.Context, h *inbox.Handler, in *HandlerChange) (changed bool, err error) {
 	if in.URL != nil && urlChanged(*in.URL, h.URL, h.SecretURL) {
 		if needsCredentials(h, in) {
 			return false, credentialsRequired("URL")
 		}
-		url, err := unmask(ctx, "url", *in.URL, h.SecretURL, toCredentials(in.Credentials))
+		url, err := s.unmask(ctx, "url", *in.URL, h.SecretURL, toCredentials(in.Credentials))
 		if err != nil {
 			return false, err
 		}

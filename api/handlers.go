@@ -1,19 +1,17 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
 	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/inboxd/inboxd/internal/core/defaults"
-	"github.com/inboxd/inboxd/internal/core/sqsurl"
+	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
@@ -37,42 +35,52 @@ func (s *server) ListHandlers(ctx context.Context, _ ListHandlersRequestObject) 
 func (s *server) CreateHandler(
 	ctx context.Context, request CreateHandlerRequestObject,
 ) (CreateHandlerResponseObject, error) {
-	h, err := s.newHandler(ctx, request.Body)
+	in := request.Body
+	h, err := s.newHandler(ctx, in)
 	if err != nil {
 		return nil, err
 	}
-	sameApp, err := s.handlersAtURL(ctx, request.Body)
+	sameApp, err := s.handlersAtURL(ctx, in)
 	if err != nil {
 		return nil, err
 	}
-	former, warning := takeBodyForm(h, request.Body, sameApp)
+	former, formWarning := takeBodyForm(h, in, sameApp)
 
-	response, err := s.createHandler(ctx, h, request.Body)
-	if created, ok := response.(CreateHandler201JSONResponse); ok && former != nil {
-		created.Handler.Warnings = append(created.Handler.Warnings, warning)
-		return created, nil
+	secret := ""
+	if in.Secrets == nil {
+		secret = newSigningSecret()
+		h.Secrets = []inbox.Secret{inbox.Secret(secret)}
 	}
-	return response, err
+	warnings, err := s.storeHandler(ctx, h, in)
+	if err != nil {
+		return nil, err
+	}
+	s.reload(ctx)
+
+	shown := s.showOneHandler(ctx, h, true)
+	summary, appWarnings := s.describeNewHandler(ctx, h)
+	shown.Warnings = slices.Concat(
+		shown.Warnings, s.suggestAsProvider(ctx, h, in.AsProvider), warnings, s.sameURLWarnings(ctx, h), appWarnings)
+	if former != nil {
+		shown.Warnings = append(shown.Warnings, formWarning)
+	}
+	return CreateHandler201JSONResponse{Handler: shown, Secret: secret, Summary: summary}, nil
 }
 
-// createHandler checks and stores h, which has the settings of the request and its defaults.
-func (s *server) createHandler(
-	ctx context.Context, h *inbox.Handler, in *NewHandler,
-) (CreateHandlerResponseObject, error) {
-	secret := newSigningSecret()
-	h.Secrets = []inbox.Secret{inbox.Secret(secret)}
+// storeHandler checks and stores a new handler. h has the request's settings, its defaults, and a signing secret unless
+// the request has its own.
+func (s *server) storeHandler(ctx context.Context, h *inbox.Handler, in *NewHandler) (warnings []string, _ error) {
 	h.Credentials = toCredentials(in.Credentials)
-	if err := checkKind(h); err != nil {
-		return nil, err
+	if err := validation.Handler(&inbox.Handler{}, h); err != nil {
+		return nil, orInvalid(err)
 	}
 	if err := checkNewName(scope(ctx).Handler, in.Name, scope(ctx).Handlers); err != nil {
 		return nil, err
 	}
 	if in.Secrets != nil {
-		if err := checkNewSecrets(ctx, in.Secrets); err != nil {
+		if err := s.checkNewSecrets(ctx, in.Secrets); err != nil {
 			return nil, err
 		}
-		secret = ""
 		h.Secrets = toSecrets(in.Secrets)
 	}
 	if err := s.checkSources(ctx, h.Sources); err != nil {
@@ -81,7 +89,7 @@ func (s *server) createHandler(
 	if err := checkSubscriptions(scope(ctx), h.Sources); err != nil {
 		return nil, err
 	}
-	if err := checkCredentials(ctx, h.Credentials); err != nil {
+	if err := s.checkCredentials(ctx, h.Credentials); err != nil {
 		return nil, err
 	}
 	if err := s.checkExpression(h.Expression); err != nil {
@@ -97,17 +105,11 @@ func (s *server) createHandler(
 	if err := s.checkHandlerLoop(ctx, &inbox.Handler{}, h, sources); err != nil {
 		return nil, err
 	}
-	if err := s.checkAsProvider(h); err != nil {
-		return nil, err
-	}
 	s.cfg.AsProvider.Grant(h, sources, nil)
-	if err := cmp.Or(checkBackoff(h), checkPacing(h)); err != nil {
-		return nil, err
+	if err := validation.URL(s.cfg.Checker, "url", h.URL); err != nil {
+		return nil, orInvalid(err)
 	}
-	if err := s.checkURL("url", h.URL); err != nil {
-		return nil, err
-	}
-	if err := checkUnmasked(ctx, "url", h.URL); err != nil {
+	if err := s.checkUnmasked("url", h.URL); err != nil {
 		return nil, err
 	}
 	if in.Secrets != nil || !h.Credentials.Empty() || h.Traits().OwnURLRules {
@@ -118,20 +120,16 @@ func (s *server) createHandler(
 	if err := s.checkTarget(ctx, h); err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Store.CreateHandler(ctx, actor(ctx), h); err != nil {
+	if err := s.cfg.Store.CreateHandler(ctx, s.author(ctx), h); err != nil {
 		return nil, orNameTaken(err, "handler", in.Name)
 	}
-	s.reload(ctx)
-	shown := s.showOneHandler(ctx, h, true)
-	shown.Warnings = append(shown.Warnings, s.suggestAsProvider(ctx, h, in.AsProvider)...)
-	shown.Warnings = append(shown.Warnings, s.newDisclosures(nil, s.cfg.AsProvider.Disclosures(h, sources...))...)
-	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &inbox.Handler{}, h)...)
-	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&inbox.Handler{}, h, in.MaxConcurrency))...)
-	shown.Warnings = append(shown.Warnings, s.passOn(s.sameURLWarnings(ctx, h))...)
-	shown.Warnings = append(shown.Warnings, s.passOn(namedBreakerWarnings(ctx, h, in))...)
-	summary, appWarnings := s.describeNewHandler(ctx, h)
-	shown.Warnings = append(shown.Warnings, appWarnings...)
-	return CreateHandler201JSONResponse{Handler: shown, Secret: secret, Summary: summary}, nil
+
+	return slices.Concat(
+		s.newDisclosures(nil, s.cfg.AsProvider.Disclosures(h, sources...)),
+		s.subscriptionWarnings(ctx, &inbox.Handler{}, h),
+		s.passOn(maxConcurrencyWarnings(&inbox.Handler{}, h, in.MaxConcurrency)),
+		s.passOn(namedBreakerWarnings(ctx, h, in)),
+	), nil
 }
 
 // GetHandler handles GET /handlers/{name}.
@@ -157,7 +155,7 @@ func (s *server) changeHandler(
 	ctx context.Context, request ChangeHandlerRequestObject,
 ) (ChangeHandlerResponseObject, error) {
 	in := request.Body
-	if err := checkCredentials(ctx, toCredentials(in.Credentials)); err != nil {
+	if err := s.checkCredentials(ctx, toCredentials(in.Credentials)); err != nil {
 		return nil, err
 	}
 	if err := s.checkSources(ctx, in.Sources); err != nil {
@@ -170,8 +168,8 @@ func (s *server) changeHandler(
 		return nil, err
 	}
 	if in.URL != nil {
-		if err := s.checkURL("url", *in.URL); err != nil {
-			return nil, err
+		if err := validation.URL(s.cfg.Checker, "url", *in.URL); err != nil {
+			return nil, orInvalid(err)
 		}
 	}
 	if err := s.checkChangedTarget(ctx, request.Name, in); err != nil {
@@ -186,13 +184,13 @@ func (s *server) changeHandler(
 		before    inbox.Handler
 		disclosed []string // before the change
 	)
-	h, err := s.cfg.Store.ChangeHandler(ctx, actor(ctx), request.Name, func(h *inbox.Handler) error {
+	h, err := s.cfg.Store.ChangeHandler(ctx, s.author(ctx), request.Name, func(h *inbox.Handler) error {
 		before = *h
 		// Check the current sources too, because their existing deliveries will go to the new URL.
 		if err := checkSubscriptions(scope(ctx), slices.Concat(h.Sources, in.Sources)); err != nil {
 			return err
 		}
-		changed, err := setTarget(ctx, h, in)
+		changed, err := s.setTarget(ctx, h, in)
 		if err == nil && changed {
 			err = checkInstanceAccess(ctx, h)
 		}
@@ -212,13 +210,12 @@ func (s *server) changeHandler(
 		case in.URL == nil && h.Pull:
 			h.URL = ""
 		}
-		defaults.ChangedHandler(h, &before, namedIn(in))
-		dropDependent(h, in)
-		if err := checkKind(h); err != nil {
-			return err
+		if s.file == nil { // an apply has chosen every setting already
+			defaults.ChangedHandler(h, &before, namedIn(in))
 		}
-		if err := s.checkAsProvider(h); err != nil {
-			return err
+		dropDependent(h, in)
+		if err := validation.Handler(&before, h); err != nil {
+			return orInvalid(err)
 		}
 		if err := s.checkHandlerLoop(ctx, &before, h, sources); err != nil {
 			return err
@@ -229,11 +226,9 @@ func (s *server) changeHandler(
 		}
 		newTarget := in.URL != nil || or(in.Format, "") != ""
 		if (in.Credentials != nil && !h.Credentials.Empty()) || (newTarget && h.Traits().OwnURLRules) {
-			if err := s.checkHandler(h); err != nil {
-				return err
-			}
+			return s.checkHandler(h)
 		}
-		return cmp.Or(checkBackoff(h), checkPacing(h))
+		return nil
 	})
 	if err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
@@ -246,7 +241,7 @@ func (s *server) changeHandler(
 	shown.Warnings = append(shown.Warnings, droppedCredentialsWarnings(before.Credentials, h.Credentials)...)
 	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&before, h, in.MaxConcurrency))...)
 	shown.Warnings = append(shown.Warnings, strictOrderWarnings(ctx, &before, h, in)...)
-	shown.Warnings = append(shown.Warnings, s.passOn(s.defaultOrderWarnings(ctx, &before, h, in))...)
+	shown.Warnings = append(shown.Warnings, s.defaultOrderWarnings(ctx, &before, h, in)...)
 	return ChangeHandler200JSONResponse(shown), nil
 }
 
@@ -260,7 +255,7 @@ func (s *server) DeleteHandler(
 		return nil, err
 	}
 	discard := or(request.Params.DiscardUnfinished, false)
-	if err := s.cfg.Store.DeleteHandler(ctx, actor(ctx), request.Name, discard); err != nil {
+	if err := s.cfg.Store.DeleteHandler(ctx, s.author(ctx), request.Name, discard); err != nil {
 		return nil, orNotFound(err, "handler", request.Name)
 	}
 	s.reload(ctx)
@@ -362,48 +357,6 @@ func (s *server) checkSources(ctx context.Context, names []string) error {
 	}
 	if wrong != nil {
 		return &apiError{kind: ProblemInvalid, fields: wrong}
-	}
-	return nil
-}
-
-// checkURL refuses a well-formed URL with a host that the egress rules never allow.
-func (s *server) checkURL(field, text string) error {
-	for _, host := range hostsOf(text) {
-		if err := s.cfg.Checker.CheckHost(host); err != nil {
-			return invalid(field, err.Error())
-		}
-	}
-	return nil
-}
-
-// hostsOf returns the hosts in a URL. A function URL has no host, and a queue URL can have several.
-func hostsOf(text string) (hosts []string) {
-	if address, ok := sqsurl.Of(text); ok {
-		hosts = []string{address.Endpoint.Hostname()}
-	} else if q := queueURL(text); q != nil && q.Scheme == sqsurl.Scheme {
-		return nil // the driver says what is wrong with it
-	} else if q != nil {
-		for _, host := range q.Hosts {
-			hosts = append(hosts, (&url.URL{Host: host}).Hostname())
-		}
-	} else if u, err := url.Parse(text); err == nil && u.Hostname() != "" {
-		hosts = []string{u.Hostname()}
-	}
-	return hosts
-}
-
-// queueURL returns the parsed URL of a queue, or nil if text is any other URL.
-func queueURL(text string) *inbox.QueueURL {
-	if !inbox.IsQueueURL(text) {
-		return nil
-	}
-	u, _ := inbox.ParseQueueURL(text) // IsQueueURL has parsed it without an error
-	return u
-}
-
-func checkBackoff(h *inbox.Handler) error {
-	if h.Backoff.Cap < h.Backoff.Base {
-		return invalid("backoff_cap", "must be at least the initial backoff, which is "+formatDuration(h.Backoff.Base))
 	}
 	return nil
 }

@@ -5,15 +5,16 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
+	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // checkKafkaGroup refuses a new source that names no consumer group, or that would share a topic within its group. The
 // error names the other source, so checkSourceKind must have refused limited tokens before.
 func (s *server) checkKafkaGroup(ctx context.Context, source *inbox.Source) error {
-	unnamed := checkGroupNamed(source, "")
-	if applying(ctx) != nil || (unnamed == nil && !kafkagroup.IsMember(source)) {
-		return unnamed
+	unnamed := orInvalid(validation.NamedGroup(source, ""))
+	if unnamed == nil && !kafkagroup.IsMember(source) {
+		return nil
 	}
 
 	stored, err := s.cfg.Store.Sources(ctx)
@@ -26,25 +27,8 @@ func (s *server) checkKafkaGroup(ctx context.Context, source *inbox.Source) erro
 	if unnamed != nil {
 		return unnamed
 	}
-	return sharedGroupError(source.Name, kafkagroup.Conflicts(append(stored, source))[source.Name])
+	return orInvalid(validation.SharedGroup(source.Name, kafkagroup.Conflicts(append(stored, source))[source.Name]))
 }
-
-// checkGroupNamed refuses a new or changed Kafka URL without a consumer group. before is the stored URL, or "". There
-// is no safe default: two installations would share a fixed one, and a copy of the database a generated one.
-func checkGroupNamed(source *inbox.Source, before string) error {
-	if source.Queue == before || !kafkagroup.Missing(source.Queue) {
-		return nil
-	}
-	detail := "must name a consumer group that no other installation uses, as in " + exampleGroup(source.Name) +
-		". The members of one group each get only a part of the messages"
-	if kafkagroup.Missing(before) {
-		detail += ". Write &group=" + kafkagroup.Default + " to keep the source's current group and offsets"
-	}
-	return invalid("queue", detail)
-}
-
-// exampleGroup names an installation too, because a name that only has the source would be the same in each.
-func exampleGroup(source string) string { return "&group=production-" + source }
 
 // checkKafkaGroups refuses a shared group for the sources that an apply has created. It runs last, because the apply
 // may also change, disable or prune the other source.
@@ -66,16 +50,7 @@ func (a *applier) checkKafkaGroups(ctx context.Context) error {
 	conflicts := kafkagroup.Conflicts(sources)
 	for _, name := range created {
 		path := a.declared[inbox.Object{Kind: inbox.KindSource, Name: name}]
-		_ = a.refuse(path, sharedGroupError(name, conflicts[name])) // a 422 is only recorded
+		_ = a.refuse(path, orInvalid(validation.SharedGroup(name, conflicts[name]))) // a 422 is only recorded
 	}
 	return nil
-}
-
-// sharedGroupError accepts another login, because that works if each login may describe both topics.
-func sharedGroupError(source string, c kafkagroup.Conflict) error {
-	if len(c.SameTopic) == 0 {
-		return nil
-	}
-	return invalid("queue", "has the topic and the consumer group of the source "+c.SameTopic[0]+
-		", so each would get only a part of the messages. Give this source its own group, as in "+exampleGroup(source))
 }

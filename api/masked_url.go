@@ -11,8 +11,8 @@ const giveWholeURL = "Give the whole URL, with each *** replaced by its secret"
 
 // checkUnmasked refuses a new URL that was copied from a response, where its secrets are masked.
 // An apply may store such a URL, which is then unusable until the whole URL is entered.
-func checkUnmasked(ctx context.Context, field, url string) error {
-	if inbox.IsMaskedURL(url) && applying(ctx) == nil {
+func (s *server) checkUnmasked(field, url string) error {
+	if inbox.IsMaskedURL(url) && !s.takesMissing {
 		return invalid(field, "has *** where a secret was masked. "+giveWholeURL)
 	}
 	return nil
@@ -20,9 +20,11 @@ func checkUnmasked(ctx context.Context, field, url string) error {
 
 // unmask replaces each *** in a changed URL with the secret from the stored URL. It fails if that would send a secret
 // to a new destination. c holds the credentials for the changed URL.
-func unmask(ctx context.Context, field, given string, stored inbox.Secret, c *inbox.Credentials) (string, error) {
+func (s *server) unmask(
+	ctx context.Context, field, given string, stored inbox.Secret, c *inbox.Credentials,
+) (string, error) {
 	if !inbox.IsMaskedURL(given) || stored == "" || isMissing(stored) {
-		return given, checkUnmasked(ctx, field, given)
+		return given, s.checkUnmasked(field, given)
 	}
 	whole, ok := inbox.UnmaskURL(given, stored.Reveal(), c)
 	if !ok {

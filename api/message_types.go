@@ -31,7 +31,7 @@ func trimTypes(body any) (all []string) {
 // it would read messages for each of its handlers while it holds its locks.
 func (s *server) spellingWarnings(ctx context.Context, before, after *inbox.Handler) (warnings []string) {
 	same := slices.Equal(before.MessageTypes, after.MessageTypes) && slices.Equal(before.Sources, after.Sources)
-	if same || slices.Contains(after.MessageTypes, "*") || applying(ctx) != nil {
+	if same || slices.Contains(after.MessageTypes, "*") || s.file != nil {
 		return nil
 	}
 	sources, _ := s.sourcesInReach(ctx) // the handler is stored already, so its response must not fail

@@ -9,28 +9,6 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// minTenantRate is the lowest rate that the database accepts.
-const minTenantRate = 0.001
-
-// checkPacing refuses a delay, latest_only or tenant rate that contradicts the handler's other settings.
-func checkPacing(h *inbox.Handler) error {
-	if h.TenantRate > 0 && h.TenantRate < minTenantRate {
-		return invalid("tenant_rate", fmt.Sprintf("must be at least %v, or 0 for no limit", minTenantRate))
-	}
-	if h.MaxAge > 0 && h.Delay >= h.MaxAge {
-		return invalid("delay", "must be less than the maximum age, which is "+formatDuration(h.MaxAge)+
-			", or no failed delivery could be retried")
-	}
-	// A type such as transactions[0] matches itself, so brackets don't make a glob here.
-	glob := slices.IndexFunc(h.MessageTypes, func(name string) bool { return strings.ContainsAny(name, "*?") })
-	if h.LatestOnly && glob >= 0 {
-		return invalid("latest_only", fmt.Sprintf("needs a subscription that names each type, but %q is a glob. "+
-			"Only events that carry a whole state may replace each other: two part refunds must both arrive",
-			h.MessageTypes[glob]))
-	}
-	return nil
-}
-
 // pacingWarnings names the settings that have no effect, because the handler's sources lack the keys for them.
 func (s *server) pacingWarnings(ctx context.Context, h *inbox.Handler) (warnings []string) {
 	if (h.TenantRate == 0 && !h.LatestOnly) || checkSubscriptions(scope(ctx), h.Sources) != nil {

@@ -160,9 +160,9 @@ func checkSubscriptions(scope inbox.Scope, sources []string) error {
 
 // checkReference refuses an env: or file: reference from a limited token. A reference reads from the instance, so it
 // could resolve to another team's secret.
-func checkReference(ctx context.Context, secret inbox.Secret) error {
+func (s *server) checkReference(ctx context.Context, secret inbox.Secret) error {
 	if isMissing(secret) { // it reads nothing
-		if applying(ctx) == nil {
+		if !s.takesMissing {
 			return &apiError{kind: ProblemInvalid, detail: "This reference is reserved for secrets that are missing."}
 		}
 		return nil
@@ -175,15 +175,15 @@ func checkReference(ctx context.Context, secret inbox.Secret) error {
 }
 
 // checkCredentials applies checkReference to each secret in new credentials, and refuses a masked token URL.
-func checkCredentials(ctx context.Context, c *inbox.Credentials) error {
+func (s *server) checkCredentials(ctx context.Context, c *inbox.Credentials) error {
 	if c == nil {
 		return nil
 	}
 	if c.OAuth2 != nil {
-		if err := checkUnmasked(ctx, "credentials.oauth2.token_url", c.OAuth2.TokenURL); err != nil {
+		if err := s.checkUnmasked("credentials.oauth2.token_url", c.OAuth2.TokenURL); err != nil {
 			return err
 		}
 	}
-	_, err := c.Map(func(secret inbox.Secret) (inbox.Secret, error) { return secret, checkReference(ctx, secret) })
+	_, err := c.Map(func(secret inbox.Secret) (inbox.Secret, error) { return secret, s.checkReference(ctx, secret) })
 	return err
 }

@@ -48,7 +48,7 @@ func (s *server) retireOfSource(source *inbox.Source, id string) ([]inbox.Secret
 // connect and doctor does. A file always lists all that it wants.
 func (s *server) keptOnEntry(ctx context.Context, before *inbox.Source, entered []inbox.Secret) []inbox.Secret {
 	hasAdditional := slices.ContainsFunc(entered, func(secret inbox.Secret) bool { return !s.verifies(before, secret) })
-	if applying(ctx) != nil || hasAdditional || !slices.ContainsFunc(before.Secrets, isMissing) {
+	if s.file != nil || hasAdditional || !slices.ContainsFunc(before.Secrets, isMissing) {
 		return nil
 	}
 	_, additional := s.splitSecrets(before, "")

@@ -34,7 +34,7 @@ func (s *server) AddSourceSecret(
 	ctx context.Context, request AddSourceSecretRequestObject,
 ) (AddSourceSecretResponseObject, error) {
 	in := request.Body
-	if err := checkNewSecret(ctx, "secret", *in.Secret); err != nil {
+	if err := s.checkNewSecret(ctx, "secret", *in.Secret); err != nil {
 		return nil, err
 	}
 	secret := inbox.Secret(*in.Secret)
@@ -58,7 +58,7 @@ func (s *server) RotateSourceSecret(
 	ctx context.Context, request RotateSourceSecretRequestObject,
 ) (RotateSourceSecretResponseObject, error) {
 	in := request.Body
-	if err := checkNewSecret(ctx, "secret", *in.Secret); err != nil {
+	if err := s.checkNewSecret(ctx, "secret", *in.Secret); err != nil {
 		return nil, err
 	}
 	next := inbox.Secret(*in.Secret)
@@ -128,14 +128,18 @@ func (s *server) changeSourceSecrets(
 	ctx context.Context, by inbox.Actor, action inbox.Action, name string, change func(*inbox.Source, time.Time) error,
 ) (*inbox.Source, error) {
 	source, err := s.cfg.Store.ChangeSourceSecrets(ctx, by, action, name, func(source *inbox.Source, now time.Time) error {
-		before := slices.Clone(source.Secrets)
+		stored := *source
+		stored.Secrets = slices.Clone(source.Secrets)
 		if err := change(source, now); err != nil {
+			return err
+		}
+		if err := s.checkOpening(ctx, &stored, source, nil); err != nil {
 			return err
 		}
 		if err := checkSecretCount(source.Secrets); err != nil {
 			return err
 		}
-		isNew := func(secret inbox.Secret) bool { return !slices.Contains(before, secret) }
+		isNew := func(secret inbox.Secret) bool { return !slices.Contains(stored.Secrets, secret) }
 		replacesMissing := func(secret inbox.Secret) bool { return isNew(secret) && s.verifies(source, secret) }
 		if slices.ContainsFunc(source.Secrets, replacesMissing) {
 			source.Secrets = slices.DeleteFunc(source.Secrets, isMissing)
@@ -191,7 +195,7 @@ func (s *server) RotateHandlerSecret(
 	var generated *string
 	if in.Secret == nil {
 		generated = new(newSigningSecret())
-	} else if err := checkNewSecret(ctx, "secret", *in.Secret); err != nil {
+	} else if err := s.checkNewSecret(ctx, "secret", *in.Secret); err != nil {
 		return nil, err
 	}
 	secret := inbox.Secret(or(in.Secret, or(generated, "")))

@@ -14,6 +14,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/inboxd/inboxd"
+	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/feature/connect"
 	"github.com/inboxd/inboxd/internal/feature/health"
@@ -107,18 +108,11 @@ type Config struct {
 
 // Checker validates sources and handlers. Its errors are shown to operators, so they must not contain secrets.
 type Checker interface {
-	// CheckSource refuses a source that couldn't verify requests, because of an unknown provider, variant or setting,
-	// or a missing or blank secret.
-	CheckSource(*inbox.Source) error
+	validation.Checker
 	// SignatureHeader returns the name of the header that contains the signature of a source's requests, or "".
 	SignatureHeader(*inbox.Source) string
-	// CheckHandler refuses a handler whose secrets or credentials can't be used. It returns an InvalidError if a
-	// specific field is wrong.
-	CheckHandler(*inbox.Handler) error
 	// Certificate returns the handler's client certificate, or nil if it isn't set or can't be loaded.
 	Certificate(*inbox.Handler) *x509.Certificate
-	// CheckHost refuses a host that the egress rules never allow, regardless of the address that it resolves to.
-	CheckHost(host string) error
 	// SecretWarnings returns a warning, with the field name, for each secret or password of a source that is valid but
 	// looks wrong, such as a placeholder.
 	SecretWarnings(*inbox.Source) []*inbox.InvalidError
@@ -143,8 +137,10 @@ type server struct {
 	listenerPolls streamCounter
 	pollBytes     *budget.Budget // shared by the polls of workers and listeners
 
-	// warnings collects the warnings about a change for an applier, which drops the responses. It is nil otherwise.
-	warnings *[]string
+	// These fields are set only in an applier's own server.
+	warnings     *[]string     // collects the warnings about a change, because the applier drops the responses
+	takesMissing bool          // *** may stand for a secret that is entered later
+	file         *ApplyRequest // nil for POST /connect; the applier compares a file's entries with each other at its end
 }
 
 // New returns the HTTP handler of the operators' API. It serves the operations of openapi.yaml under /api/v1, the

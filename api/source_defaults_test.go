@@ -185,7 +185,7 @@ func TestDefaultsFollowTheSheet(t *testing.T) {
 		{`"provider": "mollie", "secrets": ["a long random secret"]`, "{} tenant= token=false"},
 		{`"variant": "classic-token", "secrets": ["a-long-random-secret"]`, `{"keep_query":["key"]} tenant= token=false`},
 		{`"settings": {"keep_query": []}`, "{} tenant= token=false"},
-		{`"variant": "classic", "secrets": []`, "{} tenant= token=false"},
+		{`"variant": "classic", "secrets": [], "access": {"path_token": ""}`, "{} tenant= token=false"},
 	} {
 		g.must(t, 200, "PATCH", "/api/v1/sources/s", "{"+step.change+"}")
 		if got := g.chosen(t, "s"); got != step.want {

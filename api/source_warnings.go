@@ -25,3 +25,19 @@ func (s *server) lossWarnings(source *inbox.Source) (warnings []string) {
 	}
 	return warnings
 }
+
+// openURLWarnings says what a change does to the URLs that the app has already given to the provider.
+func openURLWarnings(before, after *inbox.Source) []string {
+	switch old := before.PathToken(); {
+	case before.KeepPath && !after.KeepPath:
+		return []string{"A URL with a further path now gets 404, also that of an open payment. " +
+			"Stored messages keep their paths."}
+	case !before.KeepPath && after.KeepPath && after.PathToken() == "":
+		return []string{"All that follows " + inbox.SourcePath(after.Name) + " is now stored and passed on. If the " +
+			"provider still sends a path token that you have removed, refuse further paths, and restore the token first."}
+	case before.KeepPath && old != after.PathToken() && old != inbox.MissingSecret:
+		return []string{"Open payments and parcels keep their URLs with the old path token. " +
+			"They get 404 when the overlap ends."}
+	}
+	return nil
+}

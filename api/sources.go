@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -11,8 +12,8 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/core/defaults"
+	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/feature/connect"
-	"github.com/inboxd/inboxd/internal/feature/tenants"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/providers"
 )
@@ -52,9 +53,34 @@ func (s *server) ListSources(ctx context.Context, _ ListSourcesRequestObject) (L
 func (s *server) CreateSource(
 	ctx context.Context, request CreateSourceRequestObject,
 ) (CreateSourceResponseObject, error) {
-	source := requestedSource(request.Body)
-	defaults.Source(s.cfg.Catalog, source, request.Body.TenantKey != nil)
-	return s.createSource(ctx, source, request.Body)
+	in := request.Body
+	source := requestedSource(in)
+	defaults.Source(s.cfg.Catalog, source, in.TenantKey != nil)
+	if err := s.completeSource(ctx, source, in); err != nil {
+		return nil, err
+	}
+	token, err := s.generatePathToken(ctx, source, in)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkAmongOthers(ctx, source); err != nil {
+		return nil, err
+	}
+
+	err = s.cfg.Store.CreateSource(ctx, actor(ctx), source)
+	if errors.Is(err, inbox.ErrNoSealingKey) && token != "" {
+		return nil, noKeyForPathToken()
+	} else if err != nil {
+		return nil, orNameTaken(err, "source", in.Name)
+	}
+	s.reload(ctx)
+
+	shown := s.sourcesWithHealth(ctx, source)[0]
+	shown.Warnings = slices.Concat(shown.Warnings, s.sqsSourceWarnings(ctx, source))
+	if token != "" {
+		shown.URL = new(s.secretURL(source, token))
+	}
+	return CreateSource201JSONResponse(shown), nil
 }
 
 // requestedSource returns a source with the request's settings and the fixed defaults.
@@ -64,94 +90,82 @@ func requestedSource(in *NewSource) *inbox.Source {
 	return source
 }
 
-// createSource checks and stores source, which has the settings of the request and its defaults.
-func (s *server) createSource(
-	ctx context.Context, source *inbox.Source, in *NewSource,
-) (CreateSourceResponseObject, error) {
+// completeSource adds the request's secrets to a new source, which has its settings and defaults, and checks it.
+func (s *server) completeSource(ctx context.Context, source *inbox.Source, in *NewSource) error {
 	source.Secrets = toSecrets(in.Secrets)
 	source.Credentials = toCredentials(in.Credentials)
 	changeRetention, err := s.prepareRetention(ctx, in.MessageDays, in.OutcomeDays, in.KeyDays)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if source.Retention, err = changeRetention(inbox.DefaultRetention); err != nil {
-		return nil, err
+		return err
 	}
 	if in.Name == inbox.OwnSource {
-		return nil, &apiError{
+		return &apiError{
 			kind:   ProblemNameTaken,
 			detail: "The name inboxd is reserved for the source of inboxd's own notices.",
 		}
 	}
 	if err := checkNewName(scope(ctx).Source, in.Name, scope(ctx).Sources); err != nil {
-		return nil, err
+		return err
 	}
-	if err := checkNewSecrets(ctx, in.Secrets); err != nil {
-		return nil, err
+	if err := s.checkNewSecrets(ctx, in.Secrets); err != nil {
+		return err
 	}
 	if or(in.Mock, false) {
 		if err := s.generateMock(source, in); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	if err := setAccess(ctx, source, in.Access, time.Time{}); err != nil {
-		return nil, err
+	if err := s.setAccess(ctx, source, in.Access, time.Time{}); err != nil {
+		return err
 	}
-	token, err := s.generatePathToken(ctx, source, in)
-	if err != nil {
-		return nil, err
-	}
-	if err := checkCredentials(ctx, source.Credentials); err != nil {
-		return nil, err
+	if err := s.checkCredentials(ctx, source.Credentials); err != nil {
+		return err
 	}
 	connect.ExpandConfig(s.cfg.Catalog, source)
 	if err := s.checkConfig(ctx, nil, source); err != nil {
-		return nil, err
+		return err
 	}
 	if err := checkBizScope(ctx, source.Settings, nil); err != nil {
-		return nil, err
+		return err
 	}
 	if err := s.checkSource(ctx, source); err != nil {
-		return nil, err
+		return err
+	}
+	if err := validation.SourceChange(&inbox.Source{}, source); err != nil {
+		return orInvalid(err)
 	}
 	if err := s.checkSecretUse(ctx, nil, source, true); err != nil {
-		return nil, err
+		return err
 	}
 	if err := s.setAPIKey(ctx, nil, source, in.APIKey); err != nil {
-		return nil, err
+		return err
 	}
-	if err := checkUnmasked(ctx, "queue", source.Queue); err != nil {
-		return nil, err
+	if err := s.checkUnmasked("queue", source.Queue); err != nil {
+		return err
 	}
-	if err := s.checkStrictSecrets(ctx, source, in.Secrets, in.Access); err != nil {
-		return nil, err
-	}
+	return s.checkStrictSecrets(ctx, source, in.Secrets, in.Access)
+}
+
+// checkAmongOthers refuses a new source that would share a queue, or make a loop.
+func (s *server) checkAmongOthers(ctx context.Context, source *inbox.Source) error {
 	if err := s.checkKafkaGroup(ctx, source); err != nil {
-		return nil, err
+		return err
 	}
-	if rivals, err := s.rivalSources(ctx, source.Queue != ""); err != nil {
-		return nil, err
-	} else if err := sharedQueueError(source, rivals); err != nil {
-		return nil, err
+	rivals, err := s.rivalSources(ctx, source.Queue != "")
+	if err != nil {
+		return err
 	}
-	if handlers, err := s.handlersFor(ctx, source.PublicURL); err != nil {
-		return nil, err
-	} else if err := s.checkSourceLoop(ctx, &inbox.Source{}, source, handlers); err != nil {
-		return nil, err
+	if err := validation.SharedQueue(source, rivals); err != nil {
+		return orInvalid(err)
 	}
-	err = s.cfg.Store.CreateSource(ctx, actor(ctx), source)
-	if errors.Is(err, inbox.ErrNoSealingKey) && token != "" {
-		return nil, noKeyForPathToken()
-	} else if err != nil {
-		return nil, orNameTaken(err, "source", in.Name)
+	handlers, err := s.handlersFor(ctx, source.PublicURL)
+	if err != nil {
+		return err
 	}
-	s.reload(ctx)
-	shown := s.sourcesWithHealth(ctx, source)[0]
-	shown.Warnings = slices.Concat(shown.Warnings, s.sqsSourceWarnings(ctx, source))
-	if token != "" {
-		shown.URL = new(s.secretURL(source, token))
-	}
-	return CreateSource201JSONResponse(shown), nil
+	return s.checkSourceLoop(ctx, &inbox.Source{}, source, handlers)
 }
 
 // GetSource handles GET /sources/{name}.
@@ -225,10 +239,10 @@ func (s *server) changeSource(
 	ctx context.Context, request ChangeSourceRequestObject,
 ) (ChangeSourceResponseObject, error) {
 	in := request.Body
-	if err := checkNewSecrets(ctx, in.Secrets); err != nil {
+	if err := s.checkNewSecrets(ctx, in.Secrets); err != nil {
 		return nil, err
 	}
-	if err := checkCredentials(ctx, toCredentials(in.Credentials)); err != nil {
+	if err := s.checkCredentials(ctx, toCredentials(in.Credentials)); err != nil {
 		return nil, err
 	}
 	rivals, err := s.rivalSources(ctx, in.Queue != nil || or(in.Enabled, false))
@@ -243,7 +257,7 @@ func (s *server) changeSource(
 	if err != nil {
 		return nil, err
 	}
-	by := actor(ctx)
+	by := s.author(ctx)
 	var before inbox.Source
 	source, err := s.cfg.Store.ChangeSource(ctx, by, request.Name, func(source *inbox.Source, now time.Time) error {
 		if err := checkSourceKind(ctx, source); err != nil {
@@ -260,7 +274,7 @@ func (s *server) changeSource(
 			if !before.Credentials.Empty() && in.Credentials == nil {
 				return credentialsRequired("queue")
 			}
-			source.Queue, err = unmask(ctx, "queue", source.Queue, before.SecretQueue, toCredentials(in.Credentials))
+			source.Queue, err = s.unmask(ctx, "queue", source.Queue, before.SecretQueue, toCredentials(in.Credentials))
 			if err != nil {
 				return err
 			}
@@ -269,7 +283,7 @@ func (s *server) changeSource(
 			source.Credentials = toCredentials(in.Credentials)
 		}
 		s.changeVariant(source, &before, in.Variant != nil)
-		if applying(ctx) == nil { // an apply has done this, and omits what it wants to remove
+		if s.file == nil { // an apply has done this, and omits what it wants to remove
 			defaults.ChangedSource(s.cfg.Catalog, &before, source, in.TenantKey != nil, in.Settings != nil)
 		}
 		if in.Settings != nil {
@@ -287,11 +301,11 @@ func (s *server) changeSource(
 				source.SecretInfo[i].NotAfter = time.Time{} // a secret that is given again doesn't expire
 			}
 		}
-		if err := setAccess(ctx, source, in.Access, now); err != nil {
+		if err := s.setAccess(ctx, source, in.Access, now); err != nil {
 			return err
 		}
-		if err := checkTokenChange(&before, source); err != nil {
-			return err
+		if err := validation.SourceChange(&before, source); err != nil {
+			return orInvalid(err)
 		}
 		if err := s.checkSecretUse(ctx, &before, source, in.Secrets != nil); err != nil {
 			return err
@@ -302,10 +316,10 @@ func (s *server) changeSource(
 		if err := s.checkSource(ctx, source); err != nil && (!tolerated || !broken.is(err)) {
 			return err
 		}
-		if err := checkGroupNamed(source, before.Queue); err != nil {
-			return err
+		if err := cmp.Or(validation.NamedGroup(source, before.Queue), validation.SharedQueue(source, rivals)); err != nil {
+			return orInvalid(err)
 		}
-		if err := sharedQueueError(source, rivals); err != nil {
+		if err := s.checkOpening(ctx, &before, source, in.Access); err != nil {
 			return err
 		}
 		if err := s.checkSourceLoop(ctx, &before, source, handlers); err != nil {
@@ -333,7 +347,7 @@ func (s *server) DeleteSource(
 	ctx context.Context, request DeleteSourceRequestObject,
 ) (DeleteSourceResponseObject, error) {
 	discard := or(request.Params.DiscardUnfinished, false)
-	if err := s.cfg.Store.DeleteSource(ctx, actor(ctx), request.Name, discard); err != nil {
+	if err := s.cfg.Store.DeleteSource(ctx, s.author(ctx), request.Name, discard); err != nil {
 		return nil, orNotFound(err, "source", request.Name)
 	}
 	s.reload(ctx)
@@ -389,23 +403,23 @@ func (s *server) TestSource(ctx context.Context, request TestSourceRequestObject
 
 // checkNewSecrets validates the secrets in a request. It refuses the prefix "sealed:", because such a value would be
 // treated as encrypted and then fail to decrypt.
-func checkNewSecrets(ctx context.Context, texts []string) error {
+func (s *server) checkNewSecrets(ctx context.Context, texts []string) error {
 	for i, text := range texts {
-		if err := checkNewSecret(ctx, secretField(i), text); err != nil {
+		if err := s.checkNewSecret(ctx, secretField(i), text); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func checkNewSecret(ctx context.Context, field, text string) error {
+func (s *server) checkNewSecret(ctx context.Context, field, text string) error {
 	if strings.HasPrefix(text, "sealed:") {
 		return invalid(field, "must not begin with sealed:, which marks encrypted secrets in the database")
 	}
 	if strings.ContainsRune(text, 0) {
 		return invalid(field, "must not contain a NUL character")
 	}
-	return checkReference(ctx, inbox.Secret(text))
+	return s.checkReference(ctx, inbox.Secret(text))
 }
 
 // checkBizScope prevents a token that is limited to some sources from setting biz_key.scope. Sources with the same
@@ -435,41 +449,13 @@ func (s *server) checkSource(ctx context.Context, source *inbox.Source) error {
 	if err := checkSourceKind(ctx, source); err != nil {
 		return err
 	}
-	if !source.TakesRequests() {
-		if field := requestOnlyField(source); field != "" {
-			return invalid(field, "applies only to sources that accept HTTP requests; this source reads its "+
-				string(source.Kind()))
-		}
-	}
-	if advice := pastedQueueAdvice(source.Queue); advice != "" {
-		return invalid("queue", advice)
-	}
-	if err := s.checkURL("queue", source.Queue); err != nil {
-		return err
-	}
-	if source.Provider == inbox.ProviderOutbox && source.Queue != "" {
-		return invalid("queue", "can't be set on an outbox source; register a separate source for the queue")
-	}
-	if source.Kind() != inbox.SourceQueue && !source.Credentials.Empty() {
-		return invalid("credentials", "are used only to connect to a queue, and this source has no queue")
-	}
-	if err := checkEnteredParts(s.cfg.Checker, source); err != nil {
-		return orInvalid(err)
-	}
-	if err := s.checkKeepPath(source); err != nil {
-		return err
-	}
-	if err := tenants.CheckKey(s.cfg.Catalog, source); err != nil {
-		return orInvalid(err)
-	}
-	_, err := s.cfg.Catalog.LookupKeys(source)
-	return orInvalid(err)
+	return orInvalid(validation.Source(s.cfg.Catalog, s.cfg.Checker, source))
 }
 
 // checkConfig refuses a new value that can never match. In a file it only gets a warning: earlier releases took it, and
 // a refusal would keep serve --apply from starting the file's other sources.
 func (s *server) checkConfig(ctx context.Context, before, source *inbox.Source) error {
-	if file := applying(ctx); file != nil && len(file.Sources) > 0 {
+	if s.file != nil {
 		if mistake := connect.ConfigMistake(s.cfg.Catalog, source); mistake != "" {
 			s.passOn([]string{"The source " + source.Name + " refuses every request, because " + mistake + "."})
 		}
@@ -483,25 +469,6 @@ func (s *server) checkConfig(ctx context.Context, before, source *inbox.Source) 
 		}
 	}
 	return orInvalid(connect.CheckConfig(s.cfg.Catalog, before, source))
-}
-
-// requestOnlyField returns the name of a field that is set and applies only to HTTP requests, or "" if there is none.
-func requestOnlyField(s *inbox.Source) string {
-	switch {
-	case len(s.Networks)+len(s.AccessKeys) > 0:
-		return "access"
-	case s.RateLimit > 0:
-		return "rate_limit"
-	case s.RateBurst > 0:
-		return "rate_burst"
-	case s.AnswerDeadline > 0:
-		return "answer_deadline"
-	case s.PublicURL != "":
-		return "public_url"
-	case s.KeepPath:
-		return "keep_path"
-	}
-	return ""
 }
 
 func (s *server) showSource(source *inbox.Source) Source {

@@ -5,37 +5,13 @@ import (
 	"slices"
 
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
+	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// pastedQueueAdvice continues a sentence about a field that has an ARN or a queue URL as AWS shows it. It returns ""
-// for any other text.
-func pastedQueueAdvice(text string) string {
-	if url := sqsurl.Pasted(text); url != "" {
-		return "names a queue in Amazon SQS, which inboxd writes as " + url
-	}
-	return ""
-}
-
-// sharedQueueError refuses an enabled source whose SQS queue another enabled source reads. The error names that source,
-// so checkSourceKind must have refused limited tokens before.
-func sharedQueueError(source *inbox.Source, stored []*inbox.Source) error {
-	address, ok := sqsurl.Of(source.Queue)
-	if !ok || !source.Enabled {
-		return nil
-	}
-	for _, other := range stored {
-		if its, ok := sqsurl.Of(other.Queue); ok && other.Enabled && other.Name != source.Name && its.SameQueue(address) {
-			return invalid("queue", "is read by the source "+other.Name+", so each would get only a part of the "+
-				"messages. Add a handler to that source instead, or disable it first")
-		}
-	}
-	return nil
-}
-
-// rivalSources returns the sources for sharedQueueError, if they are needed. An apply has checkSharedQueues instead.
+// rivalSources returns the sources for validation.SharedQueue, if needed. An apply has checkSharedQueues instead.
 func (s *server) rivalSources(ctx context.Context, needed bool) ([]*inbox.Source, error) {
-	if !needed || applying(ctx) != nil {
+	if !needed || s.file != nil {
 		return nil, nil
 	}
 	return s.cfg.Store.Sources(ctx)
@@ -51,7 +27,7 @@ func (a *applier) checkSharedQueues(ctx context.Context) error {
 	for _, source := range sources {
 		path, declared := a.declared[inbox.Object{Kind: inbox.KindSource, Name: source.Name}]
 		if declared && scope(ctx).Everything() {
-			_ = a.refuse(path, sharedQueueError(source, sources)) // a 422 is only recorded
+			_ = a.refuse(path, orInvalid(validation.SharedQueue(source, sources))) // a 422 is only recorded
 		}
 	}
 	return err
@@ -97,8 +73,8 @@ func (s *server) sqsSourceWarnings(ctx context.Context, source *inbox.Source) (w
 func (s *server) sqsHandlerWarnings(h *inbox.Handler, sources []*inbox.Source) (warnings []string) {
 	keepsOrder := h.Ordering == inbox.OrderingKey
 	switch address, ok := sqsurl.Of(h.URL); {
-	case pastedQueueAdvice(h.URL) != "":
-		warnings = []string{"The URL of the handler " + h.Name + " " + pastedQueueAdvice(h.URL) +
+	case validation.PastedQueueAdvice(h.URL) != "":
+		warnings = []string{"The URL of the handler " + h.Name + " " + validation.PastedQueueAdvice(h.URL) +
 			". As it is, SQS gets plain webhooks, and rejects them."}
 	case ok && keepsOrder && !address.FIFO():
 		warnings = []string{"The handler " + h.Name + " writes in order, but a standard queue of SQS hands messages out " +

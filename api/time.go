@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/inboxd/inboxd/internal/lib/units"
 )
 
 // Time is a timestamp in a request body. Unlike time.Time, its decoding errors include the name of the field.
@@ -42,20 +44,10 @@ func (t *Time) UnmarshalJSONFrom(decoder *jsontext.Decoder) error {
 	return &json.UnmarshalTypeError{Value: given, Type: reflect.TypeFor[Time](), Field: field}
 }
 
-// formatDuration is like Duration.String, but omits trailing zero units: 1h instead of 1h0m0s.
-func formatDuration(d time.Duration) string {
-	text := d.String()
-	if strings.HasSuffix(text, "m0s") {
-		text = strings.TrimSuffix(text, "0s")
-	}
-	if strings.HasSuffix(text, "h0m") {
-		text = strings.TrimSuffix(text, "0m")
-	}
-	return text
-}
-
 // duration parses a duration that was already validated.
 func duration(text string) time.Duration {
 	d, _ := time.ParseDuration(text)
 	return d
 }
+
+func formatDuration(d time.Duration) string { return units.Exact(d) }

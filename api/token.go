@@ -33,14 +33,19 @@ type tokenKey struct{}
 // actor identifies the request's token for the audit log, and includes its reach.
 func actor(ctx context.Context) inbox.Actor {
 	if token, ok := ctx.Value(tokenKey{}).(*inbox.OperatorToken); ok {
-		by := inbox.Actor{Name: token.Name, TokenID: token.ID, Within: within(ctx)}
-		if in := applying(ctx); in != nil {
-			by.Reason = or(in.Reason, "")
-			by.Note = "applied for the owner " + in.Owner
-		}
-		return by
+		return inbox.Actor{Name: token.Name, TokenID: token.ID, Within: within(ctx)}
 	}
 	return inbox.Actor{}
+}
+
+// author is the actor of a change of a source or handler. In an apply, it also has the file's owner and reason.
+func (s *server) author(ctx context.Context) inbox.Actor {
+	by := actor(ctx)
+	if s.file != nil {
+		by.Reason = or(s.file.Reason, "")
+		by.Note = "applied for the owner " + s.file.Owner
+	}
+	return by
 }
 
 // isAdmin reports whether the request's token has the role admin.

@@ -18,6 +18,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/go-playground/validator/v10"
 
+	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/network"
 )
@@ -137,7 +138,7 @@ func describeRule(e validator.FieldError) string {
 	case "token_url":
 		return "must be an http or https URL with a host, without user, password and fragment"
 	case "handler_url":
-		return cmp.Or(pastedQueueAdvice(fmt.Sprint(e.Value())), inbox.ErrHandlerURL.Error())
+		return cmp.Or(validation.PastedQueueAdvice(fmt.Sprint(e.Value())), inbox.ErrHandlerURL.Error())
 	case "network":
 		return "must be a network, such as 10.0.0.0/8, or an address"
 	case "public_url":

@@ -80,7 +80,7 @@ func TestDefaultsOfANewHandler(t *testing.T) {
 }
 
 // Compose and Helm apply their file at each start, and the file is older than the defaults.
-func TestFileKeepsAStoredHandler(t *testing.T) {
+func TestFileGivesAnOldHandlerTheDefaults(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
 	i := w.Start(t, rig.OnlyAdmin)
@@ -89,23 +89,20 @@ func TestFileKeepsAStoredHandler(t *testing.T) {
 	w.Exec(t, `UPDATE handler SET ordering = DEFAULT, when_parked = DEFAULT, pass_rejected = DEFAULT,
 		pass_after = DEFAULT, breaker_failures = 0, keep_answers = DEFAULT, body_form = DEFAULT, safe_defaults = DEFAULT`)
 
-	i.Expect(t, 0, "apply --dry-run "+file, "no differences")
-	i.Expect(t, 0, "apply "+file, "no differences")
-	wantChosen(t, i, "books", handlerOf047)
-
 	export := rig.YAMLFile(t, "shop.yaml", i.Command(t, 0, "export"))
 	i.Expect(t, 0, "apply "+export, "no differences")
 	empty := rig.NewWorld(t).Start(t, rig.OnlyAdmin)
 	empty.Expect(t, 0, "apply "+export)
 	wantChosen(t, empty, "books", handlerOf047)
 
-	renamed := shopFile(t, "{name: ledger, TO}, {name: mail, url: 'http://127.0.0.1:9/mail', sources: [shop]}")
-	i.Expect(t, exitDifferences, "apply --prune --dry-run "+renamed, "ledger seems to replace books")
-	i.Expect(t, 0, "apply --prune "+renamed)
-	wantChosen(t, i, "ledger", handlerOf047)
-	wantChosen(t, i, "mail", passingHandler)
+	passingItems := strings.Replace(passingHandler, "provider", "item", 1)
+	i.Expect(t, exitDifferences, "apply --dry-run "+file, `-     ordering: "none"`)
+	i.Expect(t, 0, "apply "+file, `still has body_form: "item"`)
+	wantChosen(t, i, "books", passingItems)
 
-	i.Expect(t, 0, "apply "+shopFile(t, "{name: ledger, TO}, {name: journal, TO, breaker_failures: 3}"))
-	wantChosen(t, i, "journal", strings.Replace(handlerOf047, "=0", "=3", 1))
-	i.Expect(t, 0, "apply "+shopFile(t, "{name: journal, TO}"), "still has breaker_failures: 3")
+	i.Expect(t, 0, "apply "+export)
+	renamed := shopFile(t, "{name: ledger, TO}, {name: mail, url: 'http://127.0.0.1:9/mail', sources: [shop]}")
+	i.Expect(t, 0, "apply --prune "+renamed, "ledger seems to replace books")
+	wantChosen(t, i, "ledger", passingItems)
+	wantChosen(t, i, "mail", passingHandler)
 }

@@ -196,15 +196,36 @@ func TestChangesNameWhatTheyAffect(t *testing.T) {
 	a.apply(t, "shop", "app", "", backlog, "signed with the source's current secret")
 }
 
-func TestARenamedHandlerIsReported(t *testing.T) {
+func TestARenamedHandlerSendsNothingTwice(t *testing.T) {
 	t.Parallel()
 	a := newPausedApp(t, "stripe")
+	receivers := func(want string) (number string) {
+		t.Helper()
+		number = a.provider.send(t, a.Instance, time.Now())
+		a.awaitFinished(t)
+		const count = `SELECT count(*) FROM (SELECT string_agg(name, ' ' ORDER BY name) AS names
+			FROM outcome JOIN handler ON handler.id = handler_id WHERE outcome.id = $1::text::bigint) AS o WHERE names = $2`
+		if a.world.Count(t, count, number, want) != 1 {
+			t.Errorf("the receivers of message %s aren't %q", number, want)
+		}
+		return number
+	}
 	a.apply(t, "shop", "app", "")
+	a.apply(t, "shop", "books", "", "has the same signing secret", "app finishes its backlog, and skips each new message")
 	a.Expect(t, 0, "handlers resume app")
-	a.apply(t, "shop", "books", "", "arrives twice, because the handler app")
-	a.FindingWith(t, "sent_twice", "the handlers books and app")
-	a.Expect(t, 0, "handlers get books", "Messages arrive twice")
-	a.awaitFinished(t)
-	a.apply(t, "shop", "books", " --prune")
+	a.Expect(t, 0, "messages timeline "+receivers("books"), "no longer lists it")
+	a.Expect(t, 0, "messages get "+a.first, "DONE")
 	a.AwaitNoFinding(t, "sent_twice")
+
+	a.Expect(t, 0, "handlers change books --type other")
+	receivers("app")
+	a.Expect(t, 0, "handlers change books --type *")
+	a.apply(t, "shop", "app", "", "books finishes its backlog")
+	receivers("app")
+
+	a.Expect(t, 0, "handlers create third --as-provider --source shop --to "+a.url)
+	a.apply(t, "shop", "app", " --prune", "arrives twice, because the handler third")
+	a.FindingWith(t, "sent_twice", "the handlers third and app")
+	a.Expect(t, 0, "handlers get app", "Messages arrive twice")
+	receivers("app third")
 }

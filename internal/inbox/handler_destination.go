@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -25,8 +26,8 @@ func (h *Handler) Destination() []byte {
 // WholeURL returns a handler's URL with its secrets. It must not be shown.
 func (h *Handler) WholeURL() string { return cmp.Or(h.SecretURL.Reveal(), h.URL) }
 
-// Twins finds the handlers that send the same messages to the same URL, as after a handler was renamed in a file. It
-// maps each such handler's name to that of another. A paused handler has no twin.
+// Twins finds the handlers that send the same messages to the same URL. It maps each such handler's name to that of
+// another. A paused handler has no twin, and neither has one that another replaces.
 func Twins(handlers []*Handler) map[string]string {
 	byURL := make(map[string][]*Handler)
 	for _, h := range handlers {
@@ -36,8 +37,11 @@ func Twins(handlers []*Handler) map[string]string {
 	}
 	twins := make(map[string]string)
 	for _, sharing := range byURL {
+		isReplaced := func(h *Handler) bool {
+			return h.Dropped && slices.ContainsFunc(sharing, func(other *Handler) bool { return other.Replaces(h) })
+		}
 		if len(sharing) > 1 {
-			findTwins(sharing, twins)
+			findTwins(slices.DeleteFunc(slices.Clone(sharing), isReplaced), twins)
 		}
 	}
 	return twins

@@ -3,6 +3,8 @@ package inbox
 import (
 	"slices"
 	"strings"
+
+	"github.com/inboxd/inboxd/internal/lib/messagetype"
 )
 
 // HandlerKind is the way in which a handler receives its deliveries. A part that has its own code or text for
@@ -58,3 +60,6 @@ var handlerTraits = [HandlerKinds]HandlerTraits{
 
 // Traits returns the traits of the handler's kind.
 func (h *Handler) Traits() HandlerTraits { return handlerTraits[h.Kind()] }
+
+// HasTypeRoute reports whether the handler is called over HTTP, at a URL with {type} in its path.
+func (h *Handler) HasTypeRoute() bool { return h.Kind() == HandlerHTTP && messagetype.InURL(h.URL) }

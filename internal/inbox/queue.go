@@ -73,9 +73,14 @@ type QueueURL struct {
 var QueueSchemes = []string{"amqp", "amqps", "kafka", "kafka+tls", "nats", "nats+tls", "sqs"}
 
 // IsQueueURL reports whether text is a queue URL with one of the QueueSchemes.
-func IsQueueURL(text string) bool {
-	u, err := ParseQueueURL(text)
-	return err == nil && slices.Contains(QueueSchemes, u.Scheme)
+func IsQueueURL(text string) bool { return QueueURLOf(text) != nil }
+
+// QueueURLOf returns the parsed URL if IsQueueURL, and otherwise nil.
+func QueueURLOf(text string) *QueueURL {
+	if u, err := ParseQueueURL(text); err == nil && slices.Contains(QueueSchemes, u.Scheme) {
+		return u
+	}
+	return nil
 }
 
 // ErrQueueURL is the error that ParseQueueURL returns for an invalid URL.

@@ -232,6 +232,9 @@ type Handler struct {
 
 	SafeDefaults bool // see Source.SafeDefaults
 
+	Owner   string // of the latest apply that listed the handler; "" if none did
+	Dropped bool   // that owner has since applied a file without it; see Replaces
+
 	OpenBreaker *OpenBreaker // set if the breaker was open on any instance when read; outdated in a snapshot
 }
 

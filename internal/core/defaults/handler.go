@@ -40,8 +40,7 @@ var HandlerSettings = []string{
 	settingPassAfter, settingBreakerFailures,
 }
 
-// SlotSettings decide together how many requests a handler gets at once, so an export always has both. Unlike the
-// HandlerSettings, they return to their defaults if a file omits them.
+// SlotSettings decide together how many requests a handler gets at once, so an export always has both.
 var SlotSettings = []string{settingConcurrency, settingMaxConcurrency}
 
 // The settings whose meaning pass_rejected changes: it adds attempts, and keeps a rejection from opening the breaker.
@@ -129,20 +128,13 @@ func maximumFor(h *inbox.Handler, named Named) int {
 
 func hasFewRetries(h *inbox.Handler) bool { return h.MaxRetryCount < retries.FewestForExtra }
 
-// KeepHandler gives h the stored handler's HandlerSettings, except those that a file names. h has the file's settings
-// already. A file is applied again at each start, and may be older than the defaults.
+// KeepHandler gives h the stored handler's body_form and check_answer, unless a file names them. The app was written
+// for these, and with other values it could miss or repeat every event.
 func KeepHandler(h, stored *inbox.Handler, named Named) {
-	h.SafeDefaults = stored.SafeDefaults
 	fill(named, settingBodyForm, &h.BodyForm, stored.BodyForm)
-	fill(named, settingKeepAnswers, &h.KeepAnswers, stored.KeepAnswers)
-	fill(named, settingCheckAnswer, &h.CheckAnswer, stored.CheckAnswer && h.AsProvider)
-	fill(named, settingOrdering, &h.Ordering, stored.Ordering)
-	fill(named, settingWhenParked, &h.WhenParked, stored.WhenParked)
-	fill(named, settingPassRejected, &h.PassRejected, stored.PassRejected)
-	fill(named, settingPassAfter, &h.PassAfter, stored.PassAfter)
-	fill(named, settingBreakerFailures, &h.Breaker.Failures, stored.Breaker.Failures)
-	ChangedHandler(h, stored, named)
-	fill(named, settingMaxConcurrency, &h.MaxConcurrency, maximumFor(h, named))
+	if h.AsProvider && stored.AsProvider {
+		fill(named, settingCheckAnswer, &h.CheckAnswer, stored.CheckAnswer)
+	}
 }
 
 // ChangedHandler gives a setting that a change turns on the meaning that it has in a new handler. Otherwise a default

@@ -153,17 +153,9 @@ func TestMaximumOfANewHandler(t *testing.T) {
 		h.URL = "https://app.example"
 		h.PassRejected = true
 		c.edit(h)
-		fromFile := *h
 		defaults.Handler(nil, h, nil, namedSettings(c.named))
 		if h.MaxConcurrency != c.want {
 			t.Errorf("%s: the maximum is %d, want %d", name, h.MaxConcurrency, c.want)
-		}
-
-		stored := *h
-		stored.MaxConcurrency = 30
-		defaults.KeepHandler(&fromFile, &stored, namedSettings(c.named))
-		if fromFile.MaxConcurrency != c.want {
-			t.Errorf("%s: a file changes the maximum to %d, want %d", name, fromFile.MaxConcurrency, c.want)
 		}
 	}
 }

@@ -125,7 +125,7 @@ func ExplicitSettings(catalog *providers.Catalog, source *inbox.Source) json.Raw
 	return encode(source.Settings, explicit)
 }
 
-// KeptMembers returns the members of kept that a user has named before, and that the given settings omit.
+// KeptMembers returns the members of kept that differ from their defaults, and that the given settings omit.
 func (s Sheet) KeptMembers(kept, given json.RawMessage) map[string]json.RawMessage {
 	found := members(kept)
 	maps.DeleteFunc(found, func(name string, value json.RawMessage) bool {

@@ -17,29 +17,6 @@ func Fits(h *inbox.Handler) bool {
 	return h.Traits().AsProvider && h.Transform == ""
 }
 
-// Check refuses the settings that contradict as_provider.
-func Check(h *inbox.Handler) error {
-	refuse := func(field, detail string) error { return &inbox.InvalidError{Field: field, Detail: detail} }
-	if h.SignedURL != "" {
-		if err := inbox.CheckPublicURL(h.SignedURL); err != nil {
-			return refuse("signed_url", err.Error())
-		}
-	}
-	switch {
-	case !h.AsProvider && h.SignedURL != "":
-		return refuse("signed_url", "needs the handler to sign as the provider; otherwise inboxd signs no URL")
-	case !h.AsProvider && h.CheckAnswer:
-		return refuse("check_answer", "needs the handler to sign as the provider, for whom the app was written")
-	case !h.AsProvider:
-		return nil
-	case h.Transform != "":
-		return refuse("as_provider", "can't be combined with a transform, because the provider never sent that body")
-	case !Fits(h):
-		return refuse("as_provider", "needs a handler with an http or https URL and without a format")
-	}
-	return nil
-}
-
 // Limits returns a warning for each source whose messages a handler with as_provider gets without a new signature.
 // h is nil for a listener.
 func (b *Builder) Limits(

@@ -1,7 +1,6 @@
 package tenants
 
 import (
-	"errors"
 	"sync"
 
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -25,18 +24,6 @@ type compiled struct {
 func compile(catalog *providers.Catalog, source *inbox.Source) (compiled, error) {
 	read, err := catalog.KeyReader(source, []string{source.TenantKey})
 	return compiled{source, read}, err
-}
-
-// CheckKey returns an *inbox.InvalidError if the source has a tenant key that isn't valid.
-func CheckKey(catalog *providers.Catalog, source *inbox.Source) error {
-	if source.TenantKey == "" {
-		return nil
-	}
-	_, err := compile(catalog, source)
-	if invalid, ok := errors.AsType[*inbox.InvalidError](err); ok {
-		return &inbox.InvalidError{Field: "tenant_key", Detail: invalid.Detail}
-	}
-	return err
 }
 
 // Tenant returns the value of the source's tenant key in a message, or "".

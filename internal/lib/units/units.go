@@ -33,3 +33,15 @@ func pair(d, large time.Duration, largeName string, small time.Duration, smallNa
 	}
 	return strings.Join(parts, " ")
 }
+
+// Exact is like Duration.String, but omits trailing zero units: 1h instead of 1h0m0s.
+func Exact(d time.Duration) string {
+	text := d.String()
+	if strings.HasSuffix(text, "m0s") {
+		text = strings.TrimSuffix(text, "0s")
+	}
+	if strings.HasSuffix(text, "h0m") {
+		text = strings.TrimSuffix(text, "0m")
+	}
+	return text
+}

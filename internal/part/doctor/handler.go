@@ -309,8 +309,7 @@ func (v *verdict) sentTwice(h *inbox.Handler, twin string) {
 	if twin != "" {
 		v.advise(severityNote, "sent_twice",
 			"Messages arrive twice, because the handlers "+h.Name+" and "+twin+" send them to the same URL",
-			"That happens if a handler is renamed in a file and applied without pruning. Delete the one that you "+
-				"don't need, once it has finished its backlog.",
+			"Delete the one that you don't need, once it has finished its backlog.",
 		).addCommand("inboxd handlers delete HANDLER")
 	}
 }

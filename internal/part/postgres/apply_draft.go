@@ -268,3 +268,6 @@ func (d *Draft) DeleteHandler(ctx context.Context, by inbox.Actor, name string, 
 
 // SetOwner does nothing, because an apply reads the owners only at its start.
 func (*Draft) SetOwner(context.Context, inbox.Actor, string, []inbox.Object) error { return nil }
+
+// SetDropped is like SetOwner.
+func (*Draft) SetDropped(context.Context, inbox.Actor, string, []string) error { return nil }

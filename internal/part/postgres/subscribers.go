@@ -52,7 +52,7 @@ func (db *DB) subscribers(
 		}
 	}
 	if !asks {
-		return subscribed, nil, nil
+		return withoutSkipping(m, subscribed, nil), nil, nil
 	}
 	source, err := db.sourceByID(ctx, conn, m.SourceID)
 	if err != nil {
@@ -65,11 +65,22 @@ func (db *DB) subscribers(
 	}
 	answers := inbox.Ask(db.expressions, db.Items(m.SourceID), source, &m.Message, subscribed)
 	stopped = make(map[inbox.DeliveryID]string)
-	return slices.DeleteFunc(subscribed, func(h *inbox.Handler) bool {
+	subscribed = slices.DeleteFunc(subscribed, func(h *inbox.Handler) bool {
 		answer, asked := answers[h.ID]
 		if answer.Stopped {
 			stopped[inbox.DeliveryID{Message: m.ID, Handler: h.ID}] = answer.Failure
 		}
 		return asked && !answer.Yes && !answer.Stopped
-	}), stopped, nil
+	})
+	return withoutSkipping(m, subscribed, stopped), stopped, nil
+}
+
+// withoutSkipping removes the handlers that leave a message to another one, as on its arrival.
+func withoutSkipping(
+	m *inbox.MessageState, subscribed []*inbox.Handler, stopped map[inbox.DeliveryID]string,
+) []*inbox.Handler {
+	receivers := slices.DeleteFunc(slices.Clone(subscribed), func(h *inbox.Handler) bool {
+		return stopped[inbox.DeliveryID{Message: m.ID, Handler: h.ID}] != ""
+	})
+	return slices.DeleteFunc(subscribed, func(h *inbox.Handler) bool { return h.Skips(&m.Message, receivers) })
 }

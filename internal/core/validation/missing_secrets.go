@@ -1,4 +1,4 @@
-package api
+package validation
 
 import (
 	"errors"
@@ -33,14 +33,14 @@ func checkEnteredParts(checker Checker, source *inbox.Source) error {
 	})...)
 }
 
-// withEnteredParts returns a handler that can be checked although some of its secrets have not been entered yet.
-func withEnteredParts(h *inbox.Handler) *inbox.Handler {
+// HandlerSecrets refuses a handler whose secrets, credentials or URL can't be used, apart from those entered later.
+func HandlerSecrets(checker Checker, h *inbox.Handler) error {
 	entered := *h
 	entered.Credentials = withStandIns(h.Credentials)
 	if isMissing(h.SecretURL) {
 		entered.SecretURL = ""
 	}
-	return &entered
+	return checker.CheckHandler(&entered)
 }
 
 func isMissing(s inbox.Secret) bool { return s == inbox.MissingSecret }
@@ -51,29 +51,20 @@ func withStandIns(c *inbox.Credentials) *inbox.Credentials {
 		return c
 	}
 	const standIn = "missing"
-	filled := mapSecrets(c, func(s inbox.Secret) inbox.Secret {
+	filled, _ := c.Map(func(s inbox.Secret) (inbox.Secret, error) {
 		if isMissing(s) {
-			return standIn
+			return standIn, nil
 		}
-		return s
+		return s, nil
 	})
 	if t := c.TLS; t != nil && slices.ContainsFunc([]inbox.Secret{t.Certificate, t.Key, t.CA}, isMissing) {
 		filled.TLS = nil
 	}
 	if o := filled.OAuth2; o != nil {
-		o.TokenURL = strings.ReplaceAll(o.TokenURL, storedSecret, standIn)
+		o.TokenURL = strings.ReplaceAll(o.TokenURL, inbox.HiddenPart, standIn)
 		if isMissing(c.OAuth2.CA) {
 			o.CA = ""
 		}
 	}
 	return filled
-}
-
-// mapSecrets is Credentials.Map for a function that can't fail. c may be nil.
-func mapSecrets(c *inbox.Credentials, f func(inbox.Secret) inbox.Secret) *inbox.Credentials {
-	if c == nil {
-		return nil
-	}
-	mapped, _ := c.Map(func(s inbox.Secret) (inbox.Secret, error) { return f(s), nil })
-	return mapped
 }
