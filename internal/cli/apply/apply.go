@@ -9,14 +9,14 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 
 	"github.com/alecthomas/kong"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/lib/configfile"
-
-	"github.com/dustin/go-humanize/english"
 )
 
 //go:generate sh -c "go run ../../../cmd/inboxd schema >../../../deploy/inboxd.schema.json"
@@ -56,7 +56,7 @@ func (cmd *Command) Validate(k *kong.Context) error {
 
 // Run sends the file to the API, and prints the changes.
 func (cmd *Command) Run(ctx context.Context, c *cli.IO) error {
-	file, err := readConfiguration(cmp.Or(cmd.File, cmd.Path), cmd.Owner)
+	file, err := readConfiguration(cmp.Or(cmd.File, cmd.Path), cmd.Owner, os.Getenv)
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"os"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -20,7 +21,7 @@ func ReadOptionalConfiguration(path string) (*configuration, error) {
 	if path == "" {
 		return nil, nil
 	}
-	return readConfiguration(path, "")
+	return readConfiguration(path, "", os.Getenv)
 }
 
 // ApplyInDev applies the configuration with the token of inboxd dev, and prints the result. It includes the generated

@@ -35,9 +35,13 @@ type configuration struct {
 type fileError struct {
 	lines   []string
 	refusal *client.Error
+	isCheck bool // nothing was to be applied
 }
 
 func (e *fileError) Error() string {
+	if e.isCheck {
+		return "the configuration has mistakes:\n" + strings.Join(e.lines, "\n")
+	}
 	return "nothing was applied:\n" + strings.Join(e.lines, "\n")
 }
 
@@ -49,14 +53,14 @@ func invalidFile() *client.Error {
 }
 
 // readConfiguration reads a file or folder. If owner is empty, the file's field or name is the owner.
-func readConfiguration(path, owner string) (*configuration, error) {
-	document, err := configfile.Read(path, os.Stdin, os.Getenv)
+func readConfiguration(path, owner string, getenv func(string) string) (*configuration, error) {
+	document, err := configfile.Read(path, os.Stdin, getenv)
 	if err != nil {
 		lines := strings.Split(err.Error(), "\n")
 		for i, line := range lines {
 			lines[i] = cli.Printable(line)
 		}
-		return nil, &fileError{lines, invalidFile()}
+		return nil, &fileError{lines: lines, refusal: invalidFile()}
 	}
 	f := &configuration{path: path, document: document}
 	f.request.Expanded = expandedFields(document.Expansions)
@@ -93,7 +97,7 @@ func readConfiguration(path, owner string) (*configuration, error) {
 		return nil, f.locate(refusal)
 	}
 	if document.Fields["sources"] == nil && document.Fields["handlers"] == nil {
-		return nil, &fileError{[]string{path + ": there is neither sources nor handlers"}, refusal}
+		return nil, &fileError{lines: []string{path + ": there is neither sources nor handlers"}, refusal: refusal}
 	}
 	f.hasChosenOwner = owner != "" || f.request.Owner != ""
 	f.request.Owner = cmp.Or(owner, f.request.Owner, defaultOwner(path))
@@ -117,7 +121,7 @@ func defaultOwner(path string) string {
 func (f *configuration) locate(refusal *client.Error) error {
 	if refusal.Status == http.StatusRequestEntityTooLarge {
 		line := f.path + ": the entries are too large for one request. Apply them in parts, each with its own owner"
-		return &fileError{[]string{line}, refusal}
+		return &fileError{lines: []string{line}, refusal: refusal}
 	}
 	if len(refusal.Errors) == 0 {
 		return refusal

@@ -36,7 +36,7 @@ func TestQuotedValuesGetTheTypeOfTheirField(t *testing.T) {
 		if err := os.WriteFile(path, []byte("handlers:\n  - "+given), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		f, err := readConfiguration(path, "")
+		f, err := readConfiguration(path, "", os.Getenv)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -42,9 +42,10 @@ type commands struct {
 	Listen    listen.Command           `cmd:"" everyday:"" group:"Connect" help:"Forward real events to a service on this machine, without a tunnel."`
 	Listeners listen.ListenersCommand  `cmd:"" group:"Connect" help:"List the running listen commands of all users."`
 
-	Apply  apply.Command       `cmd:"" everyday:"" group:"Configure from files" help:"Make sources and handlers match a YAML file."`
-	Export apply.ExportCommand `cmd:"" group:"Configure from files" help:"Print all sources and handlers as YAML."`
-	Schema apply.SchemaCommand `cmd:"" group:"Configure from files" help:"Print these files' JSON Schema, or a service's SQL."`
+	Apply    apply.Command         `cmd:"" everyday:"" group:"Configure from files" help:"Make sources and handlers match a YAML file."`
+	Validate apply.ValidateCommand `cmd:"" group:"Configure from files" help:"Check a YAML file without a server, a token or secrets."`
+	Export   apply.ExportCommand   `cmd:"" group:"Configure from files" help:"Print all sources and handlers as YAML."`
+	Schema   apply.SchemaCommand   `cmd:"" group:"Configure from files" help:"Print these files' JSON Schema, or a service's SQL."`
 
 	Messages   messages.Command           `cmd:"" everyday:"" group:"See what happened" help:"List, show and erase received messages."`
 	Deliveries messages.DeliveriesCommand `cmd:"" everyday:"" group:"See what happened" help:"List, show and retry deliveries. A delivery is one message sent to one handler."`

@@ -64,9 +64,10 @@ var examples = map[string][]string{
 		`inboxd handlers try --source shop --transform '{"order": body.data.object.id}'`,
 	},
 
-	"apply":  {"inboxd apply inboxd.yaml --dry-run", "inboxd apply -f config/ --prune --owner shop --reason 8f14e45"},
-	"export": {"inboxd export"},
-	"schema": {"inboxd schema", "inboxd schema outbox", "inboxd schema receiver --mysql"},
+	"apply":    {"inboxd apply inboxd.yaml --dry-run", "inboxd apply -f config/ --prune --owner shop --reason 8f14e45"},
+	"validate": {"inboxd validate inboxd.yaml", "inboxd validate config/ --providers-dir sheets/"},
+	"export":   {"inboxd export"},
+	"schema":   {"inboxd schema", "inboxd schema outbox", "inboxd schema receiver --mysql"},
 
 	"gaps list":    {"inboxd gaps list"},
 	"gaps get":     {"inboxd gaps get shop"},
