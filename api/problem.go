@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -26,6 +27,10 @@ type apiError struct {
 
 	confirmable bool   // the request was refused only because it asked for strict handling
 	override    string // the parameter or field that overrides the refusal
+
+	hint         string
+	plan         *JobPlan // of a refused job
+	otherClasses []string // of the failures that it selects besides late events
 }
 
 func (e *apiError) Error() string { return e.detail }
@@ -104,7 +109,9 @@ func writeError(w http.ResponseWriter, r *http.Request, log zerolog.Logger, err 
 	}
 	p := problems[e.kind]
 	body := Problem{Type: e.kind, Title: p.title, Status: p.status, Errors: limitErrors(e.fields), SignIn: some(e.signIn)}
-	body.Hint = errorHint(r, e)
+	body.Hint = cmp.Or(some(e.hint), errorHint(r, e))
+	body.Plan = e.plan
+	body.OtherErrorClasses = e.otherClasses
 	body.Override = some(e.override)
 	if e.confirmable {
 		body.Confirmable = new(true)

@@ -110,7 +110,7 @@ func (s *server) replayFailed(ctx context.Context, r messageReplay) (queued []in
 	why := []string{"There is no failed or parked delivery to send."}
 	for _, d := range deliveriesTo(r.message.Deliveries, r.handlers) {
 		if !hasFailed(d.Status) {
-			why = append(why, fmt.Sprintf("The delivery to %s is %s.", d.Handler, d.Status.For(ctx)))
+			why = append(why, fmt.Sprintf("The delivery to %s is %s.", d.Handler, d.Status.Word()))
 			continue
 		}
 		if !r.dryRun {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/inboxd/inboxd/internal/core/filters"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
@@ -14,88 +16,81 @@ import (
 // An event that was parked as late could overwrite a newer state at a healthy handler. So a broad replay that would
 // send one is refused, and the answer to any other says so.
 
-// refuseLate refuses a replay of failed deliveries that would also send some that were parked as late, unless it names
-// their handler or their error class. It advises classes, because a handler's name would select its late events too.
-func (s *server) refuseLate(ctx context.Context, j *inbox.Job) error {
-	namesHandlers := (j.Targets == nil && j.Handler != "") || (j.Targets != nil && j.Targets.IDs != nil)
-	if namesHandlers || j.Filter.LastClass != "" || j.Filter.ErrorClass == inbox.ClassLate {
-		return nil
+// refuseLate returns the refusal of a job whose plan has late events. It advises the other error classes, because a
+// handler's name would select its late events too.
+func (s *server) refuseLate(ctx context.Context, j *inbox.Job, plan *JobPlan) error {
+	handlers := english.WordSeries(slices.Sorted(maps.Keys(plan.Late)), "and")
+	has := english.PluralWord(len(plan.Late), "has", "have")
+	refusal := &apiError{
+		kind: ProblemConflict, plan: plan, hint: "Nothing else has failed.",
+		detail: fmt.Sprintf("This replay would also send events that %s %s parked as late, after newer ones.", handlers, has),
 	}
+
 	var sel selection
 	sel.Filter = j.Filter
 	sel.Text = j.Search.Text
 	sel.Expression = j.Search.Expression
-	sel.Filter.Status = inbox.ManualRequired
-	sel.Filter.Also = nil
-	sel.Filter.LastClass = inbox.ClassLate
-	handler, err := s.firstHandler(ctx, sel)
-	if handler == "" {
-		return err
+	sel.Status = inbox.ManualRequired
+	sel.Also = nil
+	if j.Filter.HasStatus(inbox.Failed) {
+		sel.Also = []inbox.Status{inbox.Failed}
 	}
-	if j.Targets != nil || slices.Contains(j.Filter.Also, inbox.Failed) {
-		sel.Filter.Also = []inbox.Status{inbox.Failed}
+	for _, class := range append(slices.Clone(filters.Classes), inbox.ClassUnknown) {
+		if class == inbox.ClassLate {
+			continue
+		}
+		sel.LastClass = class
+		found, err := s.selectsAny(ctx, sel)
+		if err != nil {
+			return err
+		}
+		if found {
+			refusal.otherClasses = append(refusal.otherClasses, string(class))
+		}
 	}
-	classes, err := filters.FailedBesidesLate(func(class inbox.Class) (bool, error) {
-		sel.Filter.LastClass = class
-		name, err := s.firstHandler(ctx, sel)
-		return name != "", err
-	})
-	if err != nil {
-		return err
-	}
-	advice := "Nothing else has failed."
-	if len(classes) > 0 {
+
+	if len(refusal.otherClasses) > 0 {
 		without := ""
 		if j.Targets != nil {
 			without = " without handlers and filter.message_status, and"
 		}
-		advice = fmt.Sprintf("To send only the others, repeat it%s with filter.last_error_class, "+
-			"once for each of these classes: %s.", without, strings.Join(classes, ", "))
+		refusal.hint = fmt.Sprintf("To send only the others, repeat it%s with filter.last_error_class, "+
+			"once for each of these classes: %s.", without, strings.Join(refusal.otherClasses, ", "))
 	}
-	return conflict("This replay would also send events that %s has parked as late, after newer ones. %s", handler, advice)
+	return refusal
 }
 
-// firstHandler returns the handler of the newest selected delivery, or "" if there is none.
-func (s *server) firstHandler(ctx context.Context, sel selection) (string, error) {
+// selectsAny reports whether there is a selected delivery.
+func (s *server) selectsAny(ctx context.Context, sel selection) (bool, error) {
 	var after inbox.DeliveryID
 	for {
 		page, _, err := s.selectedDeliveries(ctx, sel, after, 1)
-		if len(page.Items) > 0 {
-			return page.Items[0].Handler, nil
-		}
 		after = page.Next
-		if err != nil || after.Message == 0 {
-			return "", err
+		if err != nil || len(page.Items) > 0 || after.Message == 0 {
+			return len(page.Items) > 0, err
 		}
 	}
 }
 
-// lateInJob counts, by handler, the deliveries that a job would send although they were parked as late. It ignores
-// errors, because the job must not depend on this note.
-func (s *server) lateInJob(ctx context.Context, j *inbox.Job) map[string]int {
+// lateInJob counts, by handler, the deliveries that a job would send although they were parked as late.
+func (s *server) lateInJob(ctx context.Context, j inbox.Job) (map[string]int, error) {
 	if j.Action != inbox.JobRetry || (j.Filter.LastClass != "" && j.Filter.LastClass != inbox.ClassLate) {
-		return nil
+		return nil, nil
 	}
 	// A plan can read the whole backlog. Usually nothing is late, and the parked deliveries alone show that.
 	var sel selection
 	sel.Filter = inbox.Filter{Within: j.Filter.Within, Status: inbox.ManualRequired, LastClass: inbox.ClassLate}
 	if j.Targets == nil {
-		sel.Filter.HandlerID = j.Filter.HandlerID
+		sel.HandlerID = j.Filter.HandlerID
+		j.Filter.Also = nil
 	}
-	if handler, _ := s.firstHandler(ctx, sel); handler == "" {
-		return nil
+	if found, err := s.selectsAny(ctx, sel); !found {
+		return nil, err
 	}
-	onlyLate := *j
-	onlyLate.Filter.LastClass = inbox.ClassLate
-	if j.Targets == nil {
-		onlyLate.Filter.Also = nil
-	}
-	plan, _ := s.planJob(ctx, &onlyLate)
-	late := map[string]int{}
-	for _, g := range plan.Groups {
-		late[g.Handler] += g.Deliveries
-	}
-	return late
+
+	j.Filter.LastClass = inbox.ClassLate
+	plan, err := s.planJob(ctx, &j)
+	return plan.Handlers, err
 }
 
 // lateAmong counts, by handler, the queued deliveries that were parked as late before.

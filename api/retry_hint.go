@@ -29,7 +29,7 @@ func replayFailedCall(message int64, handlers []string) string {
 func newJobHint(asked *NewJob, j *inbox.Job, leftOut []string) *string {
 	switch {
 	case or(asked.Filter.Status, "") == JobFilterStatusFAILED:
-		return new("The status FAILED includes parked deliveries (MANUAL_REQUIRED) in a replay.")
+		return new("The status FAILED includes parked deliveries in a replay.")
 	case len(leftOut) > 0:
 		return emptyJobHint(j)
 	}

@@ -150,7 +150,8 @@ func TestJobsActOnTheSelection(t *testing.T) {
 			"half>books late>books new>books",
 		},
 		{
-			"each delivery must match", `"replay", "filter": {"delivered_from": "SINCE"}, "handlers": ["*"]`,
+			"each delivery must match",
+			`"replay", "filter": {"delivered_from": "SINCE"}, "handlers": ["*"], "all_handlers": true`,
 			"half>books late>books new>books new>shipping",
 		},
 		{
@@ -180,7 +181,7 @@ func TestJobsActOnTheSelection(t *testing.T) {
 func TestJobForgetsItsSearch(t *testing.T) {
 	t.Parallel()
 	g, _ := selectable(t)
-	const body = `{"action": "replay", "filter": {"status": "DONE", "text": "EARLY"}}`
+	const body = `{"action": "replay", "filter": {"status": "DONE", "text": "EARLY"}, "all_handlers": true}`
 	stored := func() (text string) {
 		t.Helper()
 		const query = `SELECT concat((SELECT array_agg(filter) FROM job), (SELECT array_agg(after) FROM audit))`

@@ -150,7 +150,7 @@ func describeRule(e validator.FieldError) string {
 	case "message_type":
 		return "must not contain a NUL character"
 	case "statuses":
-		return "must be one or more of MANUAL_REQUIRED, PROCESSING, FAILED, PENDING, WAITING, DONE, DISCARDED, " +
+		return "must be one or more of parked, PROCESSING, FAILED, PENDING, WAITING, DONE, DISCARDED, " +
 			"DUPLICATE and UNROUTED, separated by commas"
 	case "object":
 		return "must be a JSON object"

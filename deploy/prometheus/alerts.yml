@@ -274,7 +274,7 @@ groups:
         annotations:
           summary: "{{ $value }} deliveries to {{ $labels.handler }} are parked"
           description: >-
-            Parked deliveries (status MANUAL_REQUIRED) wait until an operator retries or discards them. To see their
+            Parked deliveries wait until an operator retries or discards them. To see their
             errors, run `inboxd parked list --handler {{ $labels.handler }}`. After you fix the cause, run
             `inboxd replay --status parked --handler {{ $labels.handler }}`.
 

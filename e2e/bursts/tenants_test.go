@@ -98,7 +98,7 @@ func TestBacklogOfTenantDoesNotStallReplay(t *testing.T) {
 	s.deliver(t, order(1, 5, 1)) // uses up the shop's burst
 	fair.take()
 	plain.take()
-	s.Expect(t, 0, "replay --source shops --status DONE --detach")
+	s.Expect(t, 0, "replay --source shops --status DONE --all-handlers --detach")
 	s.awaitNone(t, `SELECT FROM job WHERE status = 'running' UNION ALL
 SELECT FROM delivery WHERE tenant IS DISTINCT FROM 'https://shop1.example/'`)
 	fair.want(t, "2/1 v1")

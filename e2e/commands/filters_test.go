@@ -66,8 +66,14 @@ var filterPlaces = []filterPlace{
 	{"delivered", "/export/messages", "", "messages export", ""},
 	{"delivered", "/deliveries", "", "deliveries list", ""},
 	{"delivered", "/outcomes?result=DONE", "", "", ""},
-	{"delivered", "/jobs", `{"action":"replay","filter":{"status":"DONE"}}`, "replay --status DONE", ofLastAttempt},
-	{"delivered", "/jobs", `{"action":"replay","handlers":["*"]}`, "messages replay", ofAttempts},
+	{
+		"delivered", "/jobs", `{"action":"replay","all_handlers":true,"filter":{"status":"DONE"}}`,
+		"replay --all-handlers --status DONE", ofLastAttempt,
+	},
+	{
+		"delivered", "/jobs", `{"action":"replay","all_handlers":true,"handlers":["*"]}`,
+		"messages replay --all-handlers", ofAttempts,
+	},
 	{"delivered", "/erasures", `{}`, "messages erase", ""},
 }
 

@@ -40,8 +40,8 @@ func TestNamedByTheProvider(t *testing.T) {
 		{"messages get 1", 0, "evt_1 "},
 		{"messages get 77", 0, " 77 "},
 		{"messages timeline evt_1", 0, "received"},
-		{"replay evt_1 --dry-run", rig.ExitConflict, "The delivery to books is PENDING"},
-		{"deliveries retry evt_1", rig.ExitConflict, "is FAILED or parked"},
+		{"replay evt_1 --dry-run", rig.ExitConflict, "The delivery to books is pending"},
+		{"deliveries retry evt_1", rig.ExitConflict, "No failed or parked delivery"},
 		{"messages get evt_both", rig.ExitConflict, "have the id evt_both; use one of these numbers instead:\nID "},
 		{"messages get evt_2", rig.ExitNotFound, `There is no message "evt_2"`},
 	} {

@@ -38,7 +38,7 @@ func TestReplayFailed(t *testing.T) {
 	i.Expect(t, 0, "replay 1 --dry-run", "leaves out ledger", "inboxd replay --failed 1\n")
 	i.Expect(t, 0, "messages replay --handler ledger --status FAILED", "inboxd replay --failed --handler ledger\n")
 	i.Expect(t, 0, "messages replay --source shop --dry-run", "to ledger", "inboxd replay --failed --source shop\n")
-	i.Expect(t, rig.ExitConflict, "replay 1 --to-handler ledger", "inboxd replay --failed 1.2")
+	i.Expect(t, rig.ExitConflict, "replay 1 --to-handler ledger", "it is parked", "inboxd replay --failed 1.2")
 	i.Expect(t, rig.ExitConflict, "replay --failed 1 --handler app", "leaves out ledger")
 	i.Expect(t, rig.ExitUsage, "replay", "--failed")
 	i.Expect(t, rig.ExitUsage, "messages replay --status failed", "inboxd replay --failed")
@@ -53,12 +53,12 @@ func TestReplayFailed(t *testing.T) {
 	status.Store(500)
 	i.Expect(t, 1, "replay --failed 1.2 --wait", "1 failed again and will be retried")
 	status.Store(422)
-	i.Expect(t, rig.ExitConflict, "replay --status parked 1", "ledger is FAILED")
+	i.Expect(t, rig.ExitConflict, "replay --status parked 1", "ledger is failed")
 	i.Expect(t, 1, "replay --status parked --wait", "3 failed again and parked")
 
 	status.Store(200)
 	i.Expect(t, 0, "replay --failed 1 --wait", "1 delivered")
-	i.Expect(t, rig.ExitConflict, "replay --failed 1", "ledger is DONE")
+	i.Expect(t, rig.ExitConflict, "replay --failed 1", "ledger is done")
 	i.Expect(t, 0, "replay --failed --wait", "3 delivered")
 	i.Expect(t, 0, "replay --status failed,parked", "No deliveries were selected")
 	if n := accepted.Load(); n != 4 {

@@ -41,7 +41,7 @@ func TestReplayWarnsOfOrder(t *testing.T) {
 		{"replay --status DONE --handler plain --wait", false},
 		{"replay --status DONE --handler books --wait", true},
 		{"replay --status DONE --handler books --to-handler plain", false},
-		{"replay --status DONE --source shop --wait", true},
+		{"replay --status DONE --source shop --all-handlers --wait", true},
 		{"replay --handler books --out-of-order --dry-run", false},
 		{"messages replay --source shop --to-handler books --wait", true},
 		{"parked discard --handler ledger", false},

@@ -46,7 +46,7 @@ func TestAFailedDeliveryCanBeEnded(t *testing.T) {
 	i.Expect(t, 0, "deliveries discard "+first+".1 --reason spam", "DISCARDED", "spam")
 	awaitDone(t, w, 1) // the message behind it
 	i.Expect(t, 0, "deliveries done "+second+".1 --reason entered", "DONE")
-	i.Expect(t, rig.ExitConflict, "deliveries discard "+second+".1", "neither parked nor FAILED")
+	i.Expect(t, rig.ExitConflict, "deliveries discard "+second+".1", "neither parked nor failed")
 	i.Expect(t, 0, "deliveries discard --handler app --reason spam")
 	const discarded = `SELECT count(*) FROM outcome WHERE result = 'DISCARDED' AND last_error = 'spam' AND attempts = 1`
 	if n := w.Count(t, discarded); n != 2 {

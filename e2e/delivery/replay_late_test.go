@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
@@ -16,8 +17,8 @@ import (
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 )
 
-// A replay of what has failed sends a delivery that was parked as late only if the operator asks for it.
-func TestReplayFailedRefusesLateDeliveries(t *testing.T) {
+// Every command that sends again, and the API, refuse the same selections with the same sentence.
+func TestEveryWayToSendAgainHasTheSameGuard(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
 	i := w.Start(t)
@@ -28,42 +29,85 @@ func TestReplayFailedRefusesLateDeliveries(t *testing.T) {
 	i.Expect(t, 0, "handlers change books --late hold")
 	postRefund(t, i, "a", 20)
 	postRefund(t, i, "a", 10)
-	rig.Eventually(t, "the late delivery is parked", func() bool {
-		return w.Count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 1
+	rig.Eventually(t, "the late delivery is parked, and the others are done", func() bool {
+		return w.Count(t, `SELECT count(*) FROM delivery WHERE status = 'MANUAL_REQUIRED'`) == 1 &&
+			w.Count(t, `SELECT count(*) FROM outcome`) == 3
 	})
 
+	const (
+		late    = "This replay would also send events that books has parked as late, after newer ones."
+		several = "This replay would send accepted events again to several handlers: 1 to books, 2 to stripe."
+	)
 	type object = map[string]any
-	for flags, test := range map[string]struct {
-		filter  object
-		refused bool
+	ways := []struct {
+		command  string
+		action   string
+		filter   object
+		handlers []string
+		accepted bool // it sends accepted events, and no failed ones
 	}{
-		"--failed":                         {object{"failed": true}, true},
-		"--status parked":                  {object{"status": "MANUAL_REQUIRED"}, true},
-		"--failed --source stripe":         {object{"failed": true, "source": "stripe"}, true},
-		"--failed --type other":            {object{"failed": true, "message_type": "other"}, false},
-		"--failed --handler books":         {object{"failed": true, "handler": "books"}, false},
-		"--failed --last-error-class late": {object{"failed": true, "last_error_class": "late"}, false},
-		"--failed --all":                   {object{"failed": true, "all": true}, false},
-	} {
-		t.Run(flags, func(t *testing.T) {
-			wantStatus := http.StatusOK
-			wantExit := 0
-			texts := []string{}
-			if test.refused {
-				wantStatus = http.StatusConflict
-				wantExit = rig.ExitConflict
-				texts = []string{"books", "--last-error-class late"}
-			}
-			job := object{"action": "replay", "filter": test.filter, "dry_run": true}
-			status, err := rig.Operators{URL: i.Admin, Token: i.Token}.Call(t.Context(), http.MethodPost, "/jobs", job, nil)
-			if status != wantStatus {
-				t.Errorf("POST /jobs = %d, %v, want %d", status, err, wantStatus)
-			}
-			i.Expect(t, wantExit, "replay --dry-run "+flags, texts...)
-		})
+		{"replay --failed", "replay", object{"failed": true}, nil, false},
+		{"replay --status parked", "replay", object{"status": "parked"}, nil, false},
+		{"deliveries retry", "retry", object{"failed": true}, nil, false},
+		{"parked retry", "retry", nil, nil, false},
+		{"messages retry", "retry", nil, []string{"*"}, false},
+		{"replay --status DONE", "replay", object{"status": "DONE"}, nil, true},
+		{"messages replay", "replay", nil, []string{"*"}, true},
 	}
-	i.Expect(t, rig.ExitConflict, "replay --failed")
-	i.Expect(t, 0, "deliveries retry --source stripe --wait", "1 delivered", "books has parked as late")
+	for _, test := range []struct {
+		flags                string
+		filter               object
+		ofFailed, ofAccepted string // the refusals
+	}{
+		{"--source stripe", object{"source": "stripe"}, late, several},
+		{"--messages 1,2", object{"messages": []string{"1", "2"}}, late, several},
+		{"--messages 1", object{"messages": []string{"1"}}, "", ""},
+		{"--except 1 --source stripe", object{"except": []string{"1"}, "source": "stripe"}, late, ""},
+		{"--type other", object{"message_type": "other"}, "", ""},
+		{"--handler books", object{"handler": "books"}, "", ""},
+		{"--source stripe --all-handlers", object{"source": "stripe"}, "", ""},
+		{"--all", object{"all": true}, "", ""},
+	} {
+		for _, way := range ways {
+			line := way.command + " " + test.flags
+			refusal := test.ofFailed
+			if way.accepted {
+				refusal = test.ofAccepted
+			}
+			filter := maps.Clone(test.filter)
+			maps.Copy(filter, way.filter)
+			job := object{"action": way.action, "filter": filter, "all_handlers": strings.Contains(line, "--all-handlers")}
+			if name, ok := filter["handler"]; ok && way.handlers != nil {
+				job["handlers"] = []any{name}
+			} else if way.handlers != nil {
+				job["handlers"] = way.handlers
+			}
+
+			if refusal == "" {
+				job["dry_run"] = true
+				i.Call(t, http.MethodPost, "/jobs", job, nil)
+				i.Expect(t, 0, line+" --dry-run")
+				continue
+			}
+			status, err := rig.Operators{URL: i.Admin, Token: i.Token}.Call(t.Context(), http.MethodPost, "/jobs", job, nil)
+			if status != http.StatusConflict || !strings.Contains(fmt.Sprint(err), refusal) {
+				t.Errorf("POST /jobs %v = %d, %v, want 409 and %q", job, status, err, refusal)
+			}
+			advice := map[string]string{late: "--last-error-class late", several: "add --all-handlers"}[refusal]
+			i.Expect(t, rig.ExitConflict, line, refusal, advice)
+			i.Expect(t, rig.ExitConflict, line+" --dry-run", refusal, advice)
+		}
+	}
+	if n := w.Count(t, `SELECT count(*) FROM job`); n != 0 {
+		t.Errorf("the refusals have created %d jobs", n)
+	}
+
+	i.Expect(t, rig.ExitConflict, "replay --failed", late)
+	i.Expect(t, 0, "replay --failed --last-error-class late --dry-run")
+	i.Expect(t, 0, "messages retry --source stripe --status failed --dry-run")
+	i.Expect(t, 0, "replay 1 --dry-run", "books", "stripe")
+	i.Expect(t, 0, "parked retry 2.2 --wait", "1 delivered", "books has parked as late")
+	i.Expect(t, 0, "replay --delivered-from 1h --all-handlers --wait", "4 delivered")
 }
 
 // The advice of a refusal sends all that has failed, and no late event. Whatever sends one says so.
@@ -99,9 +143,9 @@ func TestLateDeliveriesAreNeverSentInSilence(t *testing.T) {
 		"replay --failed --handler books":                    true,
 		"replay --failed --all":                              true,
 		"replay --failed 2":                                  true,
-		"deliveries retry --source stripe":                   true,
+		"deliveries retry --source stripe --all-handlers":    true,
 		"parked retry --all":                                 true,
-		"messages retry --source stripe":                     true,
+		"messages retry --source stripe --all-handlers":      true,
 		"messages retry --handler stripe --to-handler books": true,
 		"messages retry --source stripe --to-handler stripe": false,
 		"replay --failed --handler books --messages 3,4":     false,

@@ -156,7 +156,7 @@ type fields = map[string]any
 // job starts a job for the story's source.
 func (s *story) job(action string, filter, more fields) (job client.Job) {
 	filter["source"] = s.name
-	body := fields{"action": action, "filter": filter}
+	body := fields{"action": action, "filter": filter, "all_handlers": true}
 	maps.Copy(body, more)
 	s.Call(s.t, http.MethodPost, "/jobs", body, &job)
 	return job

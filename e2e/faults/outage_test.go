@@ -73,11 +73,11 @@ WHERE h.name = $1 AND d.status = $2`, handler, status)
 
 	// Retrying only the parked deliveries prints how many others have failed, and the command that retries them.
 	_, beside = i.Say(t, 0, "parked", "retry", "--handler", "mail", "--type", "paid", "--dry-run")
-	if !matches(beside, `%d FAILED, next due (\S+ )?\d\d:\d\d\n.* replay --failed --handler mail --type paid\n`, all) {
+	if !matches(beside, `%d failed, next due (\S+ )?\d\d:\d\d\n.* replay --failed --handler mail --type paid\n`, all) {
 		t.Errorf("a dry run without anything parked says:\n%s", beside)
 	}
 	out, beside := i.Say(t, 0, "parked", "retry", "--handler", "mail")
-	if !strings.Contains(beside, fmt.Sprint(all, " FAILED")) {
+	if !strings.Contains(beside, fmt.Sprint(all, " failed")) {
 		t.Errorf("a retry without anything parked says:\n%s%s", out, beside)
 	}
 
@@ -120,7 +120,7 @@ WHERE h.name = $1 AND d.status = $2`, handler, status)
 	}
 	one := fmt.Sprint(w.Count(t, `SELECT min(id) FROM inbox_message`))
 	_, beside = i.Say(t, rig.ExitConflict, "replay", one, "--to-handler", "mail")
-	if !matches(beside, `FAILED, next due \S+Z; .inboxd replay --failed %s`, one) {
+	if !matches(beside, `failed, next due \S+Z; .inboxd replay --failed %s`, one) {
 		t.Errorf("a replay of what isn't finished says:\n%s", beside)
 	}
 	i.Command(t, 0, "handlers", "pause", "mail") // otherwise the delivery may be claimed before it is listed

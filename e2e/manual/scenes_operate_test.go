@@ -44,7 +44,11 @@ var operateScenes = scenes{
 		r.await(t, "inboxd messages list --handler ledger --status DONE", "payments")
 	},
 
-	"guides/replay-after-a-bug": func(t *testing.T, r *reader) { r.run(t, "inboxd send shop --count 2") },
+	"guides/replay-after-a-bug": func(t *testing.T, r *reader) {
+		r.run(t, "inboxd send shop --count 2")
+		// The page takes the time of the fix in whole seconds.
+		r.await(t, "inboxd replay --handler books --delivered-to $(date -u +%FT%TZ) --dry-run --json", `"deliveries": 3`)
+	},
 	"guides/replay-after-a-bug#replay-them": func(t *testing.T, r *reader) {
 		r.serve(func(w http.ResponseWriter, req *http.Request) {
 			_, _ = io.Copy(io.Discard, req.Body)

@@ -256,8 +256,9 @@ type ConflictError struct {
 
 // These are the API's names of what overrides a refusal. Each client has its own way to offer them.
 const (
-	OverrideDiscard   = "discard_unfinished"
-	OverridePathToken = "access.path_token"
+	OverrideDiscard     = "discard_unfinished"
+	OverrideAllHandlers = "all_handlers"
+	OverridePathToken   = "access.path_token"
 )
 
 // Error returns the detail.

@@ -162,7 +162,7 @@ type JobPlan struct {
 	AtLeast    bool   // counting stopped at its limit, so there may be more
 	Selection  string // what was counted; see package counted
 	Groups     []JobGroup
-	Handlers   []JobGroup // for a job with Targets: the total of each handler, by name
+	Handlers   map[string]int // the total of each handler that has any
 	Risks      Risks
 
 	// For a job with a search; see ErasureReport.

@@ -1,11 +1,8 @@
 package inbox
 
 import (
-	"context"
 	"fmt"
 	"strings"
-
-	"github.com/inboxd/inboxd/internal/lib/audience"
 )
 
 // Status is the state of a delivery. The first five statuses belong to unfinished deliveries, and the rest to
@@ -46,9 +43,6 @@ func (s Status) Word() string {
 	}
 	return strings.ToLower(string(s))
 }
-
-// For returns the status as the caller's lists show it: the console has words, and the others have the API's names.
-func (s Status) For(ctx context.Context) string { return audience.Choose(ctx, s.Word(), string(s)) }
 
 // DeliveryID identifies the delivery of one message to one handler.
 type DeliveryID struct {

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"reflect"
-	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +23,7 @@ type DeliveriesCommand struct {
 	Get     deliveriesGet     `cmd:"" help:"Show a delivery with its failed attempts."`
 	Body    deliveriesBody    `cmd:"" help:"Print the body that a handler's transform built for a delivery."`
 	Request deliveriesRequest `cmd:"" help:"Print a curl command that sends a signed copy of a delivery to your own machine, for debugging a handler."`
-	Retry   deliveriesRetry   `cmd:"" help:"Retry failed and parked deliveries immediately. Select them by ID or with filter flags. An ID also ends a delay."`
+	Retry   deliveriesRetry   `cmd:"" help:"Short for inboxd replay --failed. An ID also ends a delay."`
 	Done    deliveriesDone    `cmd:"" help:"Mark failed and parked deliveries as delivered, without sending them. Select them by ID or with filter flags."`
 	Discard deliveriesDiscard `cmd:"" help:"Discard failed and parked deliveries, without sending them. Select them by ID or with filter flags."`
 }
@@ -59,7 +58,7 @@ type deliveriesList struct {
 	cli.RemoteFlags
 	cli.PageFlags
 	filters.Set
-	Status  *client.DeliveryStatus `placeholder:"S" help:"Filter by delivery status; parked means MANUAL_REQUIRED."`
+	Status  *client.DeliveryStatus `placeholder:"S" help:"Filter by delivery status."`
 	Job     *string                `placeholder:"N" help:"List only the deliveries that the job with this number has acted on."`
 	Skipped *bool                  `help:"With --job, list the deliveries that the job skipped instead."`
 }
@@ -158,76 +157,25 @@ func (cmd *deliveriesRetry) Validate() error {
 
 func (cmd *deliveriesRetry) Run(ctx context.Context, c *cli.IO) error {
 	if cmd.ID == "" {
-		failed := true
 		job := client.NewJob{Action: client.NewJobActionRetry, Filter: jobFilter(cmd), Reason: cmd.Reason, Note: cmd.Note}
-		job.Filter.Failed = &failed
+		job.Filter.Failed = new(true)
 		return runJob(ctx, c, &cmd.RemoteFlags, cmd.jobFlags, cmd.WaitFlags, job)
 	}
-	api, err := cmd.Connect()
-	if err != nil {
+
+	replay := ReplayCommand{
+		RemoteFlags: cmd.RemoteFlags, Message: cmd.ID, Failed: true, WaitFlags: cmd.WaitFlags,
+		Reason: cmd.Reason, Note: cmd.Note,
+	}
+	deliveries, _, err := replay.retryMessage(ctx, c, true)
+	if deliveries == nil {
 		return err
 	}
-	deliveries, err := deliveriesOf(ctx, api, cmd.ID)
-	if err != nil {
-		return err
-	}
-	retried, err := retryEach(ctx, api, deliveries, client.ParkedAction{Reason: cmd.Reason, Note: cmd.Note})
-	if err != nil {
-		return err
-	}
-	HintLate(c, countLate(retried))
-	var failure error
-	if cmd.Wait && len(retried) > 0 {
-		retried, failure = cmd.awaitDeliveries(ctx, c, api, retried)
-		for _, now := range retried {
-			deliveries[slices.IndexFunc(deliveries, func(d client.Delivery) bool { return d.ID == now.ID })] = now
-		}
-	}
-	err = cmd.Show(c, cli.List[client.Delivery]{Items: deliveries}, func(w io.Writer) {
-		deliveryTable(w, cli.StatusesFor(c.Out), deliveries)
-	})
-	if err != nil || len(retried) > 0 {
-		return cmp.Or(err, failure)
-	}
-	message := cmd.ID
-	fmt.Fprintln(c.Err, "None of these deliveries is FAILED or parked, or waits for a delay.")
-	for _, d := range deliveries {
-		message = d.Message
-		if d.Status == client.DeliveryStatusWAITING {
-			fmt.Fprintln(c.Err, "To see which earlier message it waits for: inboxd deliveries get", d.ID)
-		}
-	}
-	fmt.Fprintln(c.Err, "To send a finished delivery again: inboxd replay", message)
-	return cli.ExitError(cli.ExitConflict)
+	table := func(w io.Writer) { deliveryTable(w, cli.StatusesFor(c.Out), deliveries) }
+	return cmp.Or(cmd.Show(c, cli.List[client.Delivery]{Items: deliveries}, table), err)
 }
 
 func hasFailed(status client.DeliveryStatus) bool {
 	return status == client.DeliveryStatusFAILED || status == client.DeliveryStatusMANUALREQUIRED
-}
-
-// retryEach retries those deliveries that are failed, parked or delayed, and updates them in place. It returns them as
-// they were before, which awaitDeliveries needs.
-func retryEach(
-	ctx context.Context, api *client.Client, deliveries []client.Delivery, action client.ParkedAction,
-) (retried []client.Delivery, _ error) {
-	for i, d := range deliveries {
-		mayBeDelayed := d.ClaimSeq == 0 && d.FinishedAt == nil
-		if !hasFailed(d.Status) && !mayBeDelayed {
-			continue
-		}
-		action.ClaimSeq = d.ClaimSeq
-		now, err := client.Read[client.Delivery](api.RetryDelivery(ctx, d.ID, action))
-		if refusal, ok := errors.AsType[*client.Error](err); ok &&
-			(refusal.Status == http.StatusConflict || (mayBeDelayed && refusal.Status == http.StatusUnprocessableEntity)) {
-			continue // its scheduled retry has just started, or it waits for no delay
-		}
-		if err != nil {
-			return nil, err
-		}
-		deliveries[i] = now
-		retried = append(retried, d)
-	}
-	return retried, nil
 }
 
 type deliveriesDone struct{ parkedAction }

@@ -24,7 +24,10 @@ func previewJob(ctx context.Context, c *cli.IO, f *cli.RemoteFlags, api *client.
 	job.DryRun = new(true)
 	plan, err := client.Read[client.JobPlan](api.CreateJob(ctx, job))
 	if err != nil {
-		return err
+		return adviseOnLate(err, job)
+	}
+	if repeatsEvents(job) && job.Filter.OutOfOrder == nil {
+		hintSkippedReplay(ctx, c, api, job.Handlers)
 	}
 	resent, err := listResent(ctx, api, plan.Messages)
 	if err != nil {

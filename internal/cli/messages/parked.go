@@ -19,7 +19,7 @@ import (
 type ParkedCommand struct {
 	List    parkedList    `cmd:"" help:"List parked deliveries, which inboxd no longer retries automatically. The newest message comes first."`
 	Causes  parkedCauses  `cmd:"" help:"Count parked deliveries by handler and by cause of failure."`
-	Retry   parkedRetry   `cmd:"" help:"Retry parked deliveries. Select them by ID or with filter flags."`
+	Retry   parkedRetry   `cmd:"" help:"Short for inboxd replay --status parked."`
 	Done    parkedDone    `cmd:"" help:"Mark parked deliveries as delivered, without sending them. Select them by ID or with filter flags."`
 	Discard parkedDiscard `cmd:"" help:"Discard parked deliveries, without sending them. Select them by ID or with filter flags."`
 }
@@ -100,17 +100,18 @@ func (cmd *parkedAction) act(
 	if err != nil {
 		return err
 	}
-	if cmd.ClaimSeq == nil {
-		found, err := client.Read[client.DeliveryDetail](api.GetDelivery(ctx, cmd.ID))
-		if err != nil {
-			return err
-		}
-		cmd.ClaimSeq = &found.Delivery.ClaimSeq
+	found, err := client.Read[client.DeliveryDetail](api.GetDelivery(ctx, cmd.ID))
+	if err != nil {
+		return err
 	}
+	cmd.ClaimSeq = cmp.Or(cmd.ClaimSeq, &found.Delivery.ClaimSeq)
 	body := client.ParkedAction{ClaimSeq: *cmd.ClaimSeq, Failed: cmd.also.Failed, Reason: cmd.Reason, Note: cmd.Note}
 	now, err := client.Read[client.Delivery](call(api, ctx, cmd.ID, body))
 	if err != nil {
 		return err
+	}
+	if action == client.NewJobActionRetry {
+		HintLate(c, countLate([]client.Delivery{found.Delivery}))
 	}
 	shown := []client.Delivery{now}
 	if wait.Wait {

@@ -21,7 +21,7 @@ type ReplayCommand struct {
 	Message    string                  `arg:"" optional:"" help:"The number that inboxd gave the message, or the provider's ID, such as evt_123. Without --failed, the handlers that have accepted it get it again, or else those at which it was discarded or marked as delivered. Omit it to select messages with flags."`
 	Failed     bool                    `help:"Select the failed and parked deliveries: all of them, or those of the message or the filter flags. A handler that has accepted a message doesn't get it again."`
 	ToHandler  []string                `placeholder:"NAME,…" help:"Deliver only to these handlers. With filter flags, give just one. If --handler names another handler, its messages are sent to this handler, except those that this handler already received."`
-	Status     *client.JobFilterStatus `placeholder:"S" explains_values:"" help:"Status of the messages to replay: FAILED, MANUAL_REQUIRED (parked), DONE, DISCARDED, UNROUTED or DUPLICATE. FAILED is the same as --failed. DONE includes those that were marked as delivered, unless you give a time of delivery. With a time of delivery, the default is DONE."`
+	Status     *client.JobFilterStatus `placeholder:"S" explains_values:"" help:"Status of the messages to replay: FAILED, parked, DONE, DISCARDED, UNROUTED or DUPLICATE. FAILED is the same as --failed. DONE includes those that were marked as delivered, unless you give a time of delivery. With a time of delivery, the default is DONE."`
 	Missed     bool                    `help:"Select stored messages that match the handler in --to-handler and that it has never received. With --status DISCARDED, only those that were discarded at a deleted handler."`
 	OutOfOrder bool                    `help:"Select the messages that restore the order at the handler in --handler, after the finding order_broken or order_swapped. Of webhooks, it sends only the newest states. --type adds facts such as invoice.paid, and the states that the provider has swapped, separated by commas. Your app acts again on each event, so use --dry-run first."`
 	filters.Set
@@ -36,8 +36,8 @@ func (cmd *ReplayCommand) Validate() error {
 	if cmd.selectsFailed() {
 		return cmp.Or(cmd.checkFailed(), cmd.checkWait(cmd.WaitFlags))
 	}
-	many := !reflect.DeepEqual(cmd.Set, filters.Set{}) || cmd.All || cmd.Pace > 0 ||
-		cmd.Detach || cmd.Status != nil || cmd.Missed || cmd.OutOfOrder
+	many := !reflect.DeepEqual(cmd.Set, filters.Set{}) || cmd.needsJob() ||
+		cmd.Status != nil || cmd.Missed || cmd.OutOfOrder
 	impliesStatus := cmd.Missed || cmd.OutOfOrder || cmd.DeliveredFrom != nil || cmd.DeliveredTo != nil
 	hasOtherStatus := cmd.Status != nil && *cmd.Status != client.JobFilterStatusDISCARDED
 	switch {

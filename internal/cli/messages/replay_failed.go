@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"reflect"
 	"slices"
 	"strings"
@@ -13,10 +14,10 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/core/filters"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
-// A replay of what has failed asks the server for retries, which can't reach a handler that has accepted the
-// message.
+// A replay of what has failed is a retry, which can't reach a handler that has accepted the message.
 
 // statuses returns the values of --status, which can be a list such as failed,parked.
 func (cmd *ReplayCommand) statuses() (list []client.DeliveryStatus) {
@@ -41,7 +42,7 @@ func (cmd *ReplayCommand) checkFailed() error {
 	if cmd.ToHandler == nil {
 		others.Handler = nil // either flag can name the handler of one message
 	}
-	many := !reflect.DeepEqual(others, filters.Set{}) || cmd.All || cmd.Pace > 0 || cmd.Detach
+	many := !reflect.DeepEqual(others, filters.Set{}) || cmd.needsJob()
 	switch {
 	case slices.ContainsFunc(cmd.statuses(), func(s client.DeliveryStatus) bool { return !hasFailed(s) }):
 		return errors.New("a replay of failed deliveries takes no --status other than failed and parked")
@@ -62,16 +63,20 @@ func (cmd *ReplayCommand) runFailed(ctx context.Context, c *cli.IO) error {
 		fmt.Fprintln(c.Err, "The status FAILED includes parked deliveries in a replay.")
 	}
 	if cmd.Message != "" {
-		return cmd.runFailedMessage(ctx, c)
+		_, replayed, err := cmd.retryMessage(ctx, c, false)
+		if len(replayed.Deliveries) == 0 {
+			return err
+		}
+		table := func(w io.Writer) { deliveryTable(w, cli.StatusesFor(c.Out), replayed.Deliveries) }
+		return cmp.Or(cmd.Show(c, replayed, table), err)
 	}
-	job := client.NewJob{Action: client.NewJobActionRetry, Filter: jobFilter(cmd), Reason: cmd.Reason, Note: cmd.Note}
-	if !cmd.onlyParked() {
+
+	job := client.NewJob{Action: client.NewJobActionReplay, Filter: jobFilter(cmd), Reason: cmd.Reason, Note: cmd.Note}
+	if cmd.onlyParked() {
+		job.Filter.Status = new(client.JobFilterStatusMANUALREQUIRED)
+	} else {
 		job.Filter.Failed = new(true)
 	}
-	if err := cmd.refuseLate(ctx, c); err != nil {
-		return err
-	}
-	cmd.All = cmd.All || !cmd.HasCondition()
 	return runJob(ctx, c, &cmd.RemoteFlags, cmd.jobFlags, cmd.WaitFlags, job)
 }
 
@@ -85,56 +90,103 @@ func checkHandlers(ctx context.Context, api *client.Client, names []string) erro
 	return nil
 }
 
-func (cmd *ReplayCommand) runFailedMessage(ctx context.Context, c *cli.IO) error {
+// retryMessage retries the selected deliveries of one message, and with endsDelay also those that wait for a delay. It
+// returns the message's deliveries and the retried ones. After --wait, it can return them together with an error.
+func (cmd *ReplayCommand) retryMessage(
+	ctx context.Context, c *cli.IO, endsDelay bool,
+) (all []client.Delivery, replayed client.Replayed, _ error) {
 	api, err := cmd.Connect()
 	if err != nil {
-		return err
+		return nil, replayed, err
 	}
 	handlers := cmd.ToHandler
 	if cmd.Handler != nil {
 		handlers = []string{*cmd.Handler}
 	}
-	deliveries, err := deliveriesOf(ctx, api, cmd.Message)
+	all, err = deliveriesOf(ctx, api, cmd.Message)
 	if err = cmp.Or(err, checkHandlers(ctx, api, handlers)); err != nil {
-		return err
+		return nil, replayed, err
 	}
-	var replayed client.Replayed
-	for _, d := range deliveries {
+
+	var selected []client.Delivery
+	for _, d := range all {
 		hasStatus := d.Status == client.DeliveryStatusMANUALREQUIRED || (hasFailed(d.Status) && !cmd.onlyParked())
-		if hasStatus && (handlers == nil || slices.Contains(handlers, d.Handler)) {
-			replayed.Deliveries = append(replayed.Deliveries, d)
+		mayBeDelayed := endsDelay && d.ClaimSeq == 0 && d.FinishedAt == nil
+		if (hasStatus || mayBeDelayed) && (handlers == nil || slices.Contains(handlers, d.Handler)) {
+			selected = append(selected, d)
 		} else if hasFailed(d.Status) {
 			replayed.FailedHandlers = append(replayed.FailedHandlers, d.Handler)
 		}
 	}
-	defer hintFailedHandlers(c, replayed.FailedHandlers, deliveries)
-	if len(replayed.Deliveries) == 0 {
-		fmt.Fprintln(c.Err, "No failed or parked delivery was selected.")
-		for _, d := range deliveries {
-			fmt.Fprintf(c.Err, "The delivery to %s is %s.\n", d.Handler, d.Status)
-		}
-		return cli.ExitError(cli.ExitConflict)
+	defer hintFailedHandlers(c, replayed.FailedHandlers, all)
+	if len(selected) > 0 {
+		HintLate(c, countLate(selected))
+		hintRisks(ctx, c, api, selected, cmd.DryRun)
 	}
-	HintLate(c, countLate(replayed.Deliveries))
-	hintRisks(ctx, c, api, replayed.Deliveries, cmd.DryRun)
-	var failure error
+
+	now := selected
 	if !cmd.DryRun {
-		// A delivery whose scheduled retry has just started isn't retried, so --wait reports that attempt.
-		before := slices.Clone(replayed.Deliveries)
-		retried, err := retryEach(ctx, api, replayed.Deliveries, client.ParkedAction{Reason: cmd.Reason, Note: cmd.Note})
-		if err != nil {
-			return err
-		}
-		if len(retried) == 0 {
-			fmt.Fprintln(c.Err, "Nothing was sent: the deliveries have just changed, or the instance is read-only.")
-			return cli.ExitError(cli.ExitConflict)
-		}
-		if cmd.Wait {
-			replayed.Deliveries, failure = cmd.awaitDeliveries(ctx, c, api, before)
-		}
+		selected, now, err = retryEach(ctx, api, selected, client.ParkedAction{Reason: cmd.Reason, Note: cmd.Note})
 	}
-	table := func(w io.Writer) { deliveryTable(w, cli.StatusesFor(c.Out), replayed.Deliveries) }
-	return cmp.Or(cmd.Show(c, replayed, table), failure)
+	if err != nil {
+		return nil, replayed, err
+	}
+	if len(selected) == 0 {
+		explainNothingToRetry(c, all)
+		return all, replayed, cli.ExitError(cli.ExitConflict)
+	}
+	if cmd.Wait {
+		now, err = cmd.awaitDeliveries(ctx, c, api, selected)
+	}
+	replayed.Deliveries = now
+	for _, d := range now {
+		all[slices.IndexFunc(all, func(old client.Delivery) bool { return old.ID == d.ID })] = d
+	}
+	return all, replayed, err
+}
+
+// retryEach retries deliveries, and returns them as they were before and as they are now. It omits those that wait for
+// no delay after all. It keeps one whose scheduled retry has just started, so that --wait reports that attempt.
+func retryEach(
+	ctx context.Context, api *client.Client, deliveries []client.Delivery, action client.ParkedAction,
+) (before, now []client.Delivery, _ error) {
+	var refusal error
+	isAnySent := false
+	for _, d := range deliveries {
+		action.ClaimSeq = d.ClaimSeq
+		retried, err := client.Read[client.Delivery](api.RetryDelivery(ctx, d.ID, action))
+		switch {
+		case err == nil:
+			isAnySent = true
+		case !hasFailed(d.Status) && cli.HasStatus(err, http.StatusConflict, http.StatusUnprocessableEntity):
+			continue
+		case cli.HasStatus(err, http.StatusConflict):
+			refusal = err
+			retried = d
+		default:
+			return nil, nil, err
+		}
+		before = append(before, d)
+		now = append(now, retried)
+	}
+	if !isAnySent {
+		return nil, nil, refusal
+	}
+	return before, now, nil
+}
+
+// explainNothingToRetry prints the status of each delivery, and what the operator may have meant.
+func explainNothingToRetry(c *cli.IO, deliveries []client.Delivery) {
+	fmt.Fprintln(c.Err, "No failed or parked delivery was selected.")
+	for _, d := range deliveries {
+		advice := ""
+		if d.Status == client.DeliveryStatusWAITING {
+			advice = " To see which earlier message it waits for: inboxd deliveries get " + d.ID
+		} else if d.FinishedAt != nil && d.DeletedHandler == nil {
+			advice = " To send it again: inboxd replay " + d.Message + " --to-handler " + d.Handler
+		}
+		fmt.Fprintf(c.Err, "The delivery to %s is %s.%s\n", d.Handler, inbox.Status(d.Status).Word(), advice)
+	}
 }
 
 // hintRisks prints the risks of retrying these deliveries of one message. Like a job, it mentions repeated work only in

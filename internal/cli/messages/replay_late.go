@@ -1,97 +1,51 @@
 package messages
 
 import (
-	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/internal/cli"
-	"github.com/inboxd/inboxd/internal/core/filters"
 	"github.com/inboxd/inboxd/internal/inbox"
 
 	"github.com/dustin/go-humanize/english"
 )
 
-// An event that was parked as late could overwrite a newer state at a healthy handler. So a broad replay that would
-// send one is refused, and any other says so.
-
-// refuseLate refuses to send deliveries that were parked as late, unless the flags ask for them. The server checks this
-// only for the action replay.
-func (cmd *ReplayCommand) refuseLate(ctx context.Context, c *cli.IO) error {
-	namesClass := cmd.LastErrorClass != nil || (cmd.ErrorClass != nil && *cmd.ErrorClass == inbox.ClassLate)
-	if cmd.All || cmd.Handler != nil || namesClass {
-		return nil
-	}
-	api, err := cmd.Connect()
-	if err != nil {
+// adviseOnLate adds the commands that send the other failures, if err is the refusal of a job with late events. They
+// name error classes, because a handler's name would select its late events too.
+func adviseOnLate(err error, job client.NewJob) error {
+	refusal, ok := errors.AsType[*client.Error](err)
+	if !ok || refusal.Plan == nil || len(refusal.Plan.Late) == 0 {
 		return err
 	}
-	params := filters.To[client.ListDeliveriesParams](cmd.Set)
-	params.Status = new(client.DeliveryStatusMANUALREQUIRED)
-	handler, err := firstHandler(ctx, api, params, inbox.ClassLate)
-	if handler == "" {
-		return err
-	}
-	if !cmd.onlyParked() {
-		params.Status = nil // a class alone selects both statuses
-	}
-	classes, err := filters.FailedBesidesLate(func(class inbox.Class) (bool, error) {
-		name, err := firstHandler(ctx, api, params, class)
-		return name != "", err
-	})
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(c.Err, "Nothing was sent: this replay would also send events that %s has parked as late, "+
-		"after newer ones.\n", handler)
-	if len(classes) == 0 {
-		fmt.Fprintln(c.Err, "Nothing else has failed.")
-	} else {
-		fmt.Fprintln(c.Err, "To send only the others:")
-	}
-	for _, class := range classes {
-		fmt.Fprintln(c.Err, "    "+cmd.forClass(class))
-	}
-	fmt.Fprintf(c.Err, "To see the late ones: inboxd parked list%s --last-error-class late\n",
-		filterArguments(jobFilter(cmd)))
-	return cli.ExitError(cli.ExitConflict)
-}
 
-// forClass returns this command for one error class. A handler's name instead would select its late events too.
-func (cmd *ReplayCommand) forClass(class string) string {
-	line := retryCommand
-	if cmd.onlyParked() {
-		line = "inboxd replay --status parked"
+	command := "inboxd replay --status parked"
+	listed := job.Filter.MessageStatus
+	listsFailed := job.Handlers != nil && (listed == nil || slices.Contains(listed, client.StatusFAILED))
+	if job.Filter.Failed != nil || listsFailed {
+		command = retryCommand
 	}
-	line += filterArguments(jobFilter(cmd)) + " --last-error-class " + class
-	if cmd.Pace > 0 {
-		line += fmt.Sprint(" --pace ", cmd.Pace)
+	filter := filterArguments(job.Filter)
+	flags := ""
+	if job.Pace != nil {
+		flags += fmt.Sprint(" --pace ", *job.Pace)
 	}
-	if cmd.DryRun {
-		line += " --dry-run"
+	if job.DryRun != nil {
+		flags += " --dry-run"
 	}
-	return line
-}
 
-// firstHandler returns the handler of the newest selected delivery whose last attempt has the class, or "" if there is
-// none.
-func firstHandler(
-	ctx context.Context, api *client.Client, params client.ListDeliveriesParams, class inbox.Class,
-) (string, error) {
-	params.LastErrorClass = new(client.ListDeliveriesParamsLastErrorClass(class))
-	params.Limit = new(1)
-	for {
-		page, err := client.Read[client.DeliveryList](api.ListDeliveries(ctx, &params))
-		if len(page.Items) > 0 {
-			return page.Items[0].Handler, nil
-		}
-		params.Cursor = page.Next
-		if err != nil || page.Next == nil {
-			return "", err
-		}
+	lines := []string{"Nothing was sent. Nothing else has failed."}
+	if len(refusal.OtherErrorClasses) > 0 {
+		lines[0] = "Nothing was sent. To send only the others:"
 	}
+	for _, class := range refusal.OtherErrorClasses {
+		lines = append(lines, "    "+command+filter+" --last-error-class "+class+flags)
+	}
+	lines = append(lines, "To see the late ones: inboxd parked list"+filter+" --last-error-class late")
+	return fmt.Errorf("%w\n%s", err, strings.Join(lines, "\n"))
 }
 
 func isLate(d client.Delivery) bool {

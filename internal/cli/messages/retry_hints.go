@@ -10,6 +10,7 @@ import (
 	"github.com/inboxd/inboxd/internal/cli"
 	"github.com/inboxd/inboxd/internal/core/filters"
 	"github.com/inboxd/inboxd/internal/feature/quarantine"
+	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 const retryCommand = "inboxd replay --failed"
@@ -28,7 +29,7 @@ func explainEmptySelection(c *cli.IO, job client.NewJob, plan client.JobPlan) {
 	var unfinished []string
 	retryable := false
 	for _, u := range plan.Instead {
-		text := fmt.Sprintf("%d %s", u.Deliveries, cli.StatusesFor(c.Err)(string(u.Status)))
+		text := fmt.Sprintf("%d %s", u.Deliveries, inbox.Status(u.Status).Word())
 		if u.AtLeast != nil {
 			text = "at least " + text
 		}

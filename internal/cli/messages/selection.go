@@ -13,7 +13,7 @@ import (
 // messageFilter selects messages.
 type messageFilter struct {
 	filters.Common
-	Status *client.Status `placeholder:"S" help:"Filter by status. Separate several with commas, such as FAILED,parked; parked means MANUAL_REQUIRED."`
+	Status *client.Status `placeholder:"S" help:"Filter by status. Separate several with commas, such as failed,parked."`
 }
 
 // statuses returns the statuses as a request's body has them.

@@ -48,7 +48,7 @@ type commands struct {
 	Schema   apply.SchemaCommand   `cmd:"" group:"Configure from files" help:"Print these files' JSON Schema, or a service's SQL."`
 
 	Messages   messages.Command           `cmd:"" everyday:"" group:"See what happened" help:"List, show and erase received messages."`
-	Deliveries messages.DeliveriesCommand `cmd:"" everyday:"" group:"See what happened" help:"List, show and retry deliveries. A delivery is one message sent to one handler."`
+	Deliveries messages.DeliveriesCommand `cmd:"" everyday:"" group:"See what happened" help:"List, show and discard deliveries. A delivery is one message sent to one handler."`
 	Lookup     messages.LookupCommand     `cmd:"" everyday:"" group:"See what happened" help:"Find messages by a key, such as an order number, or by the provider's message ID."`
 	Tail       messages.TailCommand       `cmd:"" everyday:"" group:"See what happened" help:"Stream new messages and delivery results until interrupted."`
 	Stats      status.StatsCommand        `cmd:"" group:"See what happened" help:"Show message rates, delivery backlog and latency."`
@@ -57,8 +57,8 @@ type commands struct {
 	Audit      status.AuditCommand        `cmd:"" group:"See what happened" help:"Show the audit log of operators' actions."`
 
 	Doctor     status.DoctorCommand       `cmd:"" everyday:"" group:"Fix failures" help:"Diagnose the installation, and print each problem with the commands that fix it. Exits with status 1 if there are problems."`
-	Parked     messages.ParkedCommand     `cmd:"" everyday:"" group:"Fix failures" help:"Manage parked deliveries, which inboxd no longer retries automatically."`
 	Replay     messages.ReplayCommand     `cmd:"" everyday:"" group:"Fix failures" help:"Send messages again: with --failed after a failure, or with --delivered-from after a bug."`
+	Parked     messages.ParkedCommand     `cmd:"" everyday:"" group:"Fix failures" help:"Manage parked deliveries, which inboxd no longer retries automatically."`
 	Jobs       messages.JobsCommand       `cmd:"" group:"Fix failures" help:"Monitor or cancel jobs, which retry, replay or discard many deliveries in the background."`
 	Erasures   messages.ErasuresCommand   `cmd:"" group:"Fix failures" help:"Monitor or cancel erasures, which inboxd messages erase starts."`
 	Quarantine messages.QuarantineCommand `cmd:"" group:"Fix failures" help:"Inspect incoming requests that inboxd refused, and verify them again."`

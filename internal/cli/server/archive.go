@@ -187,8 +187,9 @@ func (cmd *archiveRestore) Run(ctx context.Context, c *cli.IO) error {
 
 type archiveReplay struct {
 	archiveSelection
-	ToHandler string `placeholder:"NAME" help:"Deliver only to this handler. By default, each message goes to the handlers that received it before."`
-	Pace      int    `placeholder:"N" help:"Maximum deliveries per second; 0 means no limit."`
+	ToHandler   string `placeholder:"NAME" help:"Deliver only to this handler. Without it, each message goes to the handlers that received it before."`
+	AllHandlers bool   `help:"Allow a replay that reaches several handlers."`
+	Pace        int    `placeholder:"N" help:"Maximum deliveries per second; 0 means no limit."`
 	messages.WaitFlags
 }
 
@@ -220,6 +221,9 @@ func (cmd *archiveReplay) Run(ctx context.Context, c *cli.IO) error {
 	if len(cmd.Message) > 0 {
 		job.Filter.Messages = chosen
 	}
+	if err := cmd.checkReach(ctx, db, job); err != nil {
+		return err
+	}
 	if err := db.CreateJob(ctx, cli.CommandLineActor(), job); err != nil {
 		return err
 	}
@@ -227,4 +231,23 @@ func (cmd *archiveReplay) Run(ctx context.Context, c *cli.IO) error {
 		return err
 	}
 	return cmd.AwaitStoredJob(ctx, c, db, job.ID)
+}
+
+// checkReach applies the API's rule for a replay to several handlers, because this command doesn't use the API.
+func (cmd *archiveReplay) checkReach(ctx context.Context, db *postgres.DB, job *inbox.Job) error {
+	if cmd.AllHandlers || job.NamesHandlers() || !job.RepeatsWork() {
+		return nil
+	}
+	plan, err := db.PlanJob(ctx, job)
+	if err != nil {
+		return err
+	}
+	registered, err := db.Handlers(ctx)
+	if err != nil {
+		return err
+	}
+	if why := job.ReachesSeveral(plan.Handlers, plan.AtLeast, registered); why != "" {
+		return fmt.Errorf("nothing was sent. %s Add --to-handler NAME, or --all-handlers", why)
+	}
+	return nil
 }

@@ -257,12 +257,19 @@ func choices(v *kong.Value) []string {
 	return choicesOf[t]
 }
 
+func statusChoices(statuses []inbox.Status) []string {
+	return strings.Fields(asChoice.Replace(strings.Join(cli.Strings(statuses), " ")))
+}
+
+// asChoice spells a value as help and completion offer it.
+var asChoice = strings.NewReplacer(string(inbox.ManualRequired), inbox.ManualRequired.Word())
+
 // choicesOf lists the values of the API's enum types.
 var choicesOf = map[reflect.Type][]string{
-	reflect.TypeFor[client.Status](): cli.Strings(inbox.Statuses()),
-	reflect.TypeFor[client.DeliveryStatus](): cli.Strings(slices.DeleteFunc(inbox.Statuses(),
+	reflect.TypeFor[client.Status](): statusChoices(inbox.Statuses()),
+	reflect.TypeFor[client.DeliveryStatus](): statusChoices(slices.DeleteFunc(inbox.Statuses(),
 		func(s inbox.Status) bool { return s == inbox.Duplicate || s == inbox.Unrouted })),
-	reflect.TypeFor[client.JobFilterStatus](): {"FAILED", "MANUAL_REQUIRED", "DONE", "DISCARDED", "UNROUTED", "DUPLICATE"},
+	reflect.TypeFor[client.JobFilterStatus](): {"FAILED", "parked", "DONE", "DISCARDED", "UNROUTED", "DUPLICATE"},
 	reflect.TypeFor[client.JobStatus]():       {"running", "done", "cancelled", "failed"},
 	reflect.TypeFor[inbox.Class]():            cli.Strings(filters.Classes),
 	reflect.TypeFor[filters.LastClass]():      append(cli.Strings(filters.Classes), string(inbox.ClassUnknown)),

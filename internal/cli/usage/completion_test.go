@@ -54,7 +54,7 @@ func TestComplete(t *testing.T) {
 		{"completion bash ", ""},
 		{"messages get 12 ", ""},
 		{"messages get -- --js", ""},
-		{"tail --status=MAN", "--status=MANUAL_REQUIRED"},
+		{"tail --status=par", "--status=parked"},
 		{"--hel", "--help"},
 		{"nonsense ", strings.Join(completed(t, ""), " ")},
 		{"compl", "completion"}, // what only shells call is left out
@@ -73,6 +73,9 @@ func TestComplete(t *testing.T) {
 		for _, value := range values {
 			v := reflect.New(kind).Elem()
 			v.SetString(value)
+			if value == "parked" {
+				v.SetString(filters.SpellStatuses(value))
+			}
 			if valid, ok := reflect.TypeAssert[interface{ Valid() bool }](v); !ok || !valid.Valid() {
 				t.Errorf("%q is offered for a %s", value, kind)
 			}

@@ -12,8 +12,9 @@ import (
 
 // overrides has the flag for each value of a problem's field override.
 var overrides = map[string]struct{ flag, purpose string }{
-	inbox.OverrideDiscard:   {"--discard-unfinished", "To discard them"},
-	inbox.OverridePathToken: {"--no-path-token", "For an open URL"},
+	inbox.OverrideDiscard:     {"--discard-unfinished", "To discard them"},
+	inbox.OverrideAllHandlers: {"--all-handlers", "Nothing was sent. Choose one with --handler NAME. To send to all"},
+	inbox.OverridePathToken:   {"--no-path-token", "For an open URL"},
 }
 
 // SuggestOverride returns a line with the command's flag that overrides the API's refusal, or "" if it has none. The

@@ -25,7 +25,7 @@ func CheckEnums(node *kong.Node) error {
 			continue
 		}
 		for _, text := range cli.StringValues(value.Target) {
-			if !slices.Contains(allowed, text) {
+			if !slices.Contains(allowed, asChoice.Replace(text)) {
 				return fmt.Errorf("%s must be one of %s, not %q%s",
 					value.ShortSummary(), strings.Join(allowed, ", "), text, cli.DidYouMean(text, allowed))
 			}

@@ -15,7 +15,6 @@ import (
 	"cmp"
 	"iter"
 	"reflect"
-	"slices"
 	"strings"
 	"time"
 
@@ -62,23 +61,6 @@ var Classes = []inbox.Class{
 	inbox.ClassStatus, inbox.ClassTimeout, inbox.ClassConnection, inbox.ClassTLS, inbox.ClassRefused, inbox.ClassRedirect,
 	inbox.ClassRequest, inbox.ClassToken, inbox.ClassLate, inbox.ClassFunction, inbox.ClassResult, inbox.ClassUnroutable,
 	inbox.ClassLeaseExpired,
-}
-
-// FailedBesidesLate returns the values of last_error_class, other than late, for which exists finds a delivery.
-func FailedBesidesLate(exists func(inbox.Class) (bool, error)) (classes []string, err error) {
-	for _, class := range append(slices.Clone(Classes), inbox.ClassUnknown) {
-		if class == inbox.ClassLate {
-			continue
-		}
-		found, err := exists(class)
-		if err != nil {
-			return nil, err
-		}
-		if found {
-			classes = append(classes, string(class))
-		}
-	}
-	return classes, nil
 }
 
 // LastClass is the class of a latest attempt, which can also be inbox.ClassUnknown.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -223,15 +222,10 @@ func (db *DB) PlanJob(ctx context.Context, j *inbox.Job) (inbox.JobPlan, error) 
 		slices.Sort(unsigned)
 		plan.Risks.Unsigned = slices.Compact(unsigned)
 	}
-	totals := make(map[string]int)
+	plan.Handlers = make(map[string]int)
 	for g, n := range groups {
-		totals[g.handler] += n
+		plan.Handlers[g.handler] += n
 		plan.Groups = append(plan.Groups, inbox.JobGroup{Handler: g.handler, MessageType: g.messageType, Deliveries: n})
-	}
-	if j.Targets != nil {
-		for _, name := range slices.Sorted(maps.Keys(totals)) {
-			plan.Handlers = append(plan.Handlers, inbox.JobGroup{Handler: name, Deliveries: totals[name]})
-		}
 	}
 	slices.SortFunc(plan.Groups, func(a, b inbox.JobGroup) int {
 		return cmp.Or(
