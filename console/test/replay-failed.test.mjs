@@ -7,6 +7,17 @@ import { test } from './suite.mjs'
 const parks = [500, '', { 'Inbox-Result': 'permanent' }]
 const fails = [503, '', { 'Retry-After': '3600' }]
 
+/** refusalOf returns the sentence with which the API refuses a replay. */
+async function refusalOf(inboxd, filter) {
+  const response = await fetch(inboxd.url + '/api/v1/jobs', {
+    method: 'POST',
+    headers: { Authorization: 'Bearer ' + (await inboxd.token('operate')), 'Content-Type': 'application/json' },
+    body: JSON.stringify({ action: 'replay', filter })
+  })
+  assert.equal(response.status, 409)
+  return (await response.json()).detail
+}
+
 test('a replay sends what has failed', async t => {
   const inboxd = await start(t)
   await shop(inboxd)
@@ -86,7 +97,7 @@ test('a replay sends what has failed', async t => {
     assert.equal(await dialog.getByRole('checkbox', { checked: true }).count(), 0)
   })
 
-  for (const query of ['status=MANUAL_REQUIRED,FAILED', 'source=shop', 'handler=ledger'])
+  for (const query of ['status=parked,failed', 'source=shop', 'handler=ledger'])
     await t.test('the list ' + query, async () => {
       await fail(parks, fails)
       await page.goto('/console/messages?' + query)
@@ -115,6 +126,17 @@ test('a replay sends what has failed', async t => {
   await t.test('the list of DONE messages selects the finished deliveries', async () => {
     await page.goto('/console/messages?status=DONE')
     await press('Replay…')
+    await dialog.getByLabel('app').waitFor()
+    assert.equal(await dialog.getByRole('checkbox', { checked: true }).count(), 0)
+  })
+
+  await t.test('accepted events go to several handlers only by name', async () => {
+    await page.goto('/console/messages?status=done&source=shop')
+    await press('Replay…')
+    await dialog.getByText(await refusalOf(inboxd, { status: 'DONE', source: 'shop' })).waitFor()
+    assert.equal(await dialog.getByRole('checkbox', { checked: true }).count(), 0)
+    await dialog.getByLabel('app').check()
+    await dialog.getByLabel('ledger').check()
     await dialog.getByRole('button', { name: /to app and ledger/ }).waitFor()
   })
 
@@ -169,7 +191,7 @@ test('a dialog says what a replay can overwrite', async t => {
 
   const page = await open(t, inboxd, { token: await inboxd.token('operate') })
   const dialog = page.getByRole('dialog')
-  const late = dialog.getByText('books has parked as late')
+  const late = dialog.getByText('books has parked as late, which can')
   const order = dialog.getByText('Old events can overwrite newer ones')
   for (const path of ['/messages/' + message, '/messages?source=shop'])
     await t.test(path + ' selects a late event only on request', async () => {
@@ -177,6 +199,8 @@ test('a dialog says what a replay can overwrite', async t => {
       await page.getByRole('button', { name: 'Replay…' }).click()
       await dialog.getByRole('checkbox', { checked: true }).first().waitFor()
       assert.equal(await dialog.getByLabel('books').isChecked(), false)
+      if (path.includes('?'))
+        await dialog.getByText(await refusalOf(inboxd, { failed: true, source: 'shop' })).waitFor()
       await order.waitFor()
       assert.equal(await late.count(), 0)
       await dialog.getByLabel('books').check()

@@ -44,7 +44,8 @@ export function commandOf(asked: Commanded): string | undefined {
     ...(f.waiting === true ? ['--waiting'] : []),
     ...(f.notices === false ? ['--no-notices'] : []),
     ...flags({
-      status: f.message_status?.join() ?? (action === 'replay' ? f.status : undefined),
+      status:
+        f.message_status?.join().replace('MANUAL_REQUIRED', 'parked') ?? (action === 'replay' ? f.status : undefined),
       ...Object.fromEntries(given({ ...f, notices: undefined }).map(c => [c.flag, c.value])),
       key: f.key,
       'to-handler': handlers?.join() === (f.handler ?? '*') ? undefined : (handlers?.join() ?? job.to_handler),

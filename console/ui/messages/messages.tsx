@@ -28,7 +28,8 @@ interface Picked {
 const nothing: Picked = { all: false, toggled: new Set() }
 
 export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX.Element {
-  const q = (name: string) => query.get(name) || undefined // the API refuses an empty filter
+  const status = query.get('status')?.toUpperCase().replace('PARKED', 'MANUAL_REQUIRED')
+  const q = (name: string) => (name === 'status' ? status : query.get(name)) || undefined // the API refuses ''
   const set = (change: Filter) => {
     // A key lookup searches all messages, so setting a key clears the filters, and setting a filter clears the key.
     const next = new URLSearchParams(change['key'] ? '' : query)

@@ -1,6 +1,6 @@
 // The actions on all matches of the list of messages, or on its selected rows.
 import { type JSX, useState } from 'view'
-import { call, root, type Schemas, searchParams } from '../api'
+import { ApiError, call, root, type Schemas, searchParams } from '../api'
 import { useWithHost } from '../handlers/host'
 import { createJob, PaceField, PlanTable } from '../jobs/dialog'
 import { FollowJob } from '../jobs/progress'
@@ -185,14 +185,22 @@ export function Selection(p: Props): JSX.Element {
   )
 }
 
-// dryRun counts an action's deliveries, and names the handlers that may have some.
+// dryRun counts an action's deliveries, and names the handlers that may have some. If the server refuses the action for
+// all handlers, its refusal has the counts.
 async function dryRun(kind: Kind, filter: Schemas['JobFilter'], signal: AbortSignal) {
-  const body = { action: kinds[kind].action, filter, handlers: ['*'], dry_run: true }
-  const plan = (await call('post', '/jobs', { body, signal })) as Schemas['JobPlan']
+  // The filter's handler is the only one that the dialog selects by itself.
+  const all_handlers = filter.handler !== undefined
+  const body = { action: kinds[kind].action, filter, handlers: ['*'], all_handlers, dry_run: true }
+  let refusal: string | undefined
+  const plan = (await call('post', '/jobs', { body, signal }).catch(e => {
+    if (!(e instanceof ApiError) || e.problem.plan === undefined) throw e
+    refusal = e.problem.detail
+    return e.problem.plan
+  })) as Schemas['JobPlan']
   // If counting stopped early, any handler may have deliveries.
   const others = plan.at_least ? (await call('get', '/handlers', { signal })).items.map(h => h.name) : []
   const names = new Set([filter.handler ?? [], Object.keys(plan.handlers ?? {}), others].flat())
-  return { kind, plan, names: [...names] }
+  return { kind, plan, refusal, names: [...names] }
 }
 
 // SelectionDialog counts the deliveries at each handler with a dry run, and lets the operator choose among them.
@@ -214,16 +222,21 @@ function SelectionDialog(p: {
     all: !hasCondition(listed, 'status', 'notices', 'except') || undefined
   }
   const counted = useCount(signal => dryRun(kind, filter, signal), kind)
-  const { plan, names = [] } = (counted.data?.kind === kind ? counted.data : undefined) ?? {}
+  const { plan, refusal, names = [] } = (counted.data?.kind === kind ? counted.data : undefined) ?? {}
   const [redirects, setRedirects] = useState(false)
   const [choice, setChoice] = useState<string[]>()
   const [pace, setPace] = useState(0)
   const withHost = useWithHost()
   const at = (name: string) => plan?.handlers?.[name] ?? 0
   const late = (name: string) => plan?.late?.[name] ?? 0
-  // A handler that has only late events is healthy, and they could overwrite its newer states.
-  const onlyLate = (name: string) => late(name) > 0 && late(name) >= at(name)
-  const handlers = choice ?? names.filter(name => name === (filter.handler ?? name) && !onlyLate(name))
+  // The list without a filter has the flag all, which the server takes for a choice that the operator hasn't made.
+  const repeatsAll = kind === 'replay' && filter.all && names.length > 1 && listed['status'] !== 'UNROUTED'
+  const isPreselected = (name: string): boolean => {
+    // A handler that has only late events is healthy, and they could overwrite its newer states.
+    if (filter.handler !== undefined) return name === filter.handler && (late(name) === 0 || late(name) < at(name))
+    return action === 'replay' ? refusal === undefined && !repeatsAll : late(name) === 0
+  }
+  const handlers = choice ?? names.filter(isPreselected)
   const amount = (n: number) => count({ count: n, at_least: plan?.at_least })
   const n = handlers.reduce((n, name) => n + at(name), 0)
   const ready = handlers.length > 0 && (n > 0 || plan?.at_least === true)
@@ -277,6 +290,7 @@ function SelectionDialog(p: {
       {action === 'retry' && listed['status'] === 'FAILED' ? (
         <p>This list has no parked deliveries. To send those too, choose the status “Parked or failed”.</p>
       ) : null}
+      {refusal === undefined ? null : <p class="warn">{refusal} So it goes only to the handlers that you select.</p>}
       <ErrorBox error={counted.error} retry={counted.reload} />
       {plan === undefined ? (
         <p class="empty">{counted.error === undefined ? 'Counting…' : ''}</p>
