@@ -66,7 +66,7 @@ func TestArchive(t *testing.T) {
 		t.Fatal(err)
 	}
 	place := "file://" + filepath.ToSlash(t.TempDir())
-	w.Start(t, func(cfg *gateway.Config) { cfg.Settings.Archive = place })
+	i = w.Start(t, func(cfg *gateway.Config) { cfg.Settings.Archive = place })
 	rig.Eventually(t, "all that is past its days is gone", func() bool {
 		return w.Count(t, `SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relname ~ '_[0-9]{8}$'
 		  AND to_date(right(relname, 8), 'YYYYMMDD') < current_date - 35`) == 0
@@ -98,5 +98,11 @@ func TestArchive(t *testing.T) {
 		t.Errorf("the handler got %q from the archive, want %q", got[1], body)
 	}
 	rig.Eventually(t, "that is recorded", func() bool { return w.Count(t, `SELECT count(*) FROM delivery`) == 0 })
+
+	rig.RegisterHandler(t, i, "ledger", books.URL, nil)
+	i.Expect(t, 0, "replay old --to-handler ledger --wait")
+	rig.WantTexts(t, "a replay to both handlers", command(1, append([]string{"replay", day}, database...)...),
+		"1 to books, 1 to ledger", "--all-handlers")
+	command(0, append([]string{"replay", day, "--all-handlers", "--wait"}, database...)...)
 	w.CheckClean(t)
 }
