@@ -23,7 +23,7 @@ func (s *server) refuseLate(ctx context.Context, j *inbox.Job, plan *JobPlan) er
 	has := english.PluralWord(len(plan.Late), "has", "have")
 	refusal := &apiError{
 		kind: ProblemConflict, plan: plan, hint: "Nothing else has failed.",
-		detail: fmt.Sprintf("This replay would also send events that %s %s parked as late, after newer ones.", handlers, has),
+		detail: "This replay would also send events that " + handlers + " " + has + " parked as late, after newer ones.",
 	}
 
 	var sel selection
