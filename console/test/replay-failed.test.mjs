@@ -6,6 +6,7 @@ import { test } from './suite.mjs'
 
 const parks = [500, '', { 'Inbox-Result': 'permanent' }]
 const fails = [503, '', { 'Retry-After': '3600' }]
+const refusedJob = /status of 409.*\/jobs$/
 
 /** refusalOf returns the sentence with which the API refuses a replay. */
 async function refusalOf(inboxd, filter) {
@@ -27,7 +28,7 @@ test('a replay sends what has failed', async t => {
   for (const [name, { url }] of Object.entries({ app, ledger }))
     await inboxd.call('POST', '/handlers', { name, url, sources: ['shop'], ordering: 'key' })
   const token = await inboxd.token('operate')
-  const page = await open(t, inboxd, { token, clock: true })
+  const page = await open(t, inboxd, { token, clock: true, allow: refusedJob })
   const dialog = page.getByRole('dialog')
   const press = name => page.getByRole('button', { name }).click()
   const list = async query => (await inboxd.call('GET', '/messages?source=shop&' + query)).items
@@ -189,7 +190,7 @@ test('a dialog says what a replay can overwrite', async t => {
     return (await count('DONE')).filter(d => d.handler === 'ledger').length > 1
   })
 
-  const page = await open(t, inboxd, { token: await inboxd.token('operate') })
+  const page = await open(t, inboxd, { token: await inboxd.token('operate'), allow: refusedJob })
   const dialog = page.getByRole('dialog')
   const late = dialog.getByText('books has parked as late, which can')
   const order = dialog.getByText('Old events can overwrite newer ones')
