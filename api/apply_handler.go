@@ -38,6 +38,9 @@ func (a *applier) applyHandler(ctx context.Context, path string, in *NewHandler)
 	if err != nil {
 		return a.withoutRefusedSources(err, in.Sources)
 	}
+	for _, warning := range requestedHandler(in).OutdatedWarnings() {
+		a.note(path, "%s", warning)
+	}
 	if !changed {
 		a.result.Unchanged++
 		a.noteFault(path, object, before.MissingSecrets(), before.SecretFault)

@@ -25,6 +25,7 @@ func (s *server) sourcesFor(ctx context.Context, needed bool) ([]*inbox.Source, 
 func (s *server) showOneHandler(ctx context.Context, h *inbox.Handler, isNew bool) HandlerView {
 	shown := s.handlersWithHealth(ctx, h)[0]
 	shown.Warnings = append(messagetype.Warnings(h.MessageTypes), s.pacingWarnings(ctx, h)...)
+	shown.Warnings = append(shown.Warnings, h.OutdatedWarnings()...)
 	shown.Warnings = append(shown.Warnings, typeRouteWarnings(ctx, h)...)
 	if isNew && h.Format == inbox.FormatPagerDuty {
 		shown.Warnings = append(shown.Warnings, urgencyWarning)

@@ -18,9 +18,6 @@ func typeRouteWarnings(ctx context.Context, h *inbox.Handler) []string {
 
 // dropDependent resets the settings that a change has left without effect, unless the change names them.
 func dropDependent(h *inbox.Handler, in *HandlerChange) {
-	if !h.SubscribesTo(inbox.OwnSource) && in.Incidents == nil {
-		h.Incidents = false
-	}
 	if !h.Pull && in.PullEvery == nil {
 		h.PullEvery = 0
 	}

@@ -365,7 +365,7 @@ func (s *server) showHandler(h *inbox.Handler) HandlerView {
 	shown := HandlerView{
 		Name: h.Name, SecretCount: len(h.Secrets), SecretError: some(h.SecretFault), Credentials: s.showCredentials(h),
 		PauseReason: some(h.PauseReason), Breaker: showBreaker(h.OpenBreaker), PolledAt: someTime(h.PolledAt),
-		CreatedAt: h.CreatedAt.UTC(), UpdatedAt: h.UpdatedAt.UTC(),
+		CreatedAt: h.CreatedAt.UTC(), UpdatedAt: h.UpdatedAt.UTC(), Incidents: some(h.GetsIncidents()),
 	}
 	showSettings(inbox.HandlerSettings(h), &shown)
 	if h.Format != "" {

@@ -120,20 +120,19 @@ func describeIncident(i api.Incident) string {
 func TestSettingsThatDependOnOthers(t *testing.T) {
 	t.Parallel()
 	g, _ := twoTenants(t)
-	for field, body := range map[string]string{
-		"incidents":  `{"name": "a", "url": "https://a.example", "sources": ["*"], "incidents": true}`,
-		"pull_every": `{"name": "a", "url": "https://a.example", "sources": ["*"], "pull_every": "24h"}`,
-	} {
-		if p := g.refused(t, api.ProblemInvalid, "POST", "/api/v1/handlers", body); p.Errors[0].Field != field {
-			t.Errorf("%s is refused with %+v", field, p.Errors)
-		}
+	const pushed = `{"name": "a", "url": "https://a.example", "sources": ["*"], "pull_every": "24h"}`
+	if p := g.refused(t, api.ProblemInvalid, "POST", "/api/v1/handlers", pushed); p.Errors[0].Field != "pull_every" {
+		t.Errorf("%s is refused with %+v", pushed, p.Errors)
 	}
 	h := into[api.CreatedHandler](t, g.must(t, 201, "POST", "/api/v1/handlers",
-		`{"name": "a", "pull": true, "sources": ["inboxd"], "incidents": true, "pull_every": "24h"}`)).Handler
+		`{"name": "a", "pull": true, "sources": ["inboxd"], "incidents": false, "pull_every": "24h"}`)).Handler
 	if h.Incidents == nil || h.PullEvery == nil || *h.PullEvery != "24h" {
 		t.Errorf("the new handler is %+v, want both settings", h)
 	}
-	g.refused(t, api.ProblemInvalid, "PATCH", "/api/v1/handlers/a", `{"sources": ["shop"], "incidents": true}`)
+	h = into[api.HandlerView](t, g.must(t, 200, "PATCH", "/api/v1/handlers/a", `{"message_types": ["*.failing"]}`))
+	if h.Incidents == nil || !strings.Contains(fmt.Sprint(h.Warnings), "gets incident.opened") {
+		t.Errorf("with a replaced type, the handler is %+v; want incidents and a warning", h)
+	}
 	h = into[api.HandlerView](t, g.must(t, 200, "PATCH", "/api/v1/handlers/a",
 		`{"url": "https://a.example", "sources": ["shop"]}`))
 	if h.Incidents != nil || h.PullEvery != nil {

@@ -178,7 +178,7 @@ func TestAnOutageBehindARejectedType(t *testing.T) {
 	oncall := rig.NewDownstream(t, func(_ http.ResponseWriter, _ *http.Request, body []byte) {
 		_, _ = notices.Write(body)
 	})
-	a.processes[0].Say(t, 0, "handlers", "create", "oncall", "--to", oncall.URL, "--source", "inboxd", "--incidents")
+	a.processes[0].Say(t, 0, "handlers", "create", "oncall", "--to", oncall.URL, "--source", "inboxd")
 	sent := 0
 	sendUntil := func(text string) {
 		rig.Eventually(t, "a notice says "+text, func() bool {

@@ -76,7 +76,8 @@ func TestErasure(t *testing.T) {
 	rig.RegisterHandler(t, i, "crm", quiet.URL,
 		map[string]any{"sources": []string{"shop"}, "transform": `{"event": body}`})
 	rig.RegisterHandler(t, i, "pager", quiet.URL, map[string]any{
-		"sources": []string{inbox.OwnSource}, "transform": `{"alert": body.text}`,
+		"sources": []string{inbox.OwnSource}, "message_types": []string{"*", "delivery.parked"},
+		"transform": `{"alert": body.text}`,
 	})
 	post := func(want int, id, body string, header ...string) {
 		t.Helper()

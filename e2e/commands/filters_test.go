@@ -223,7 +223,8 @@ func newFilterWorld(t *testing.T, doc *openapi3.T, f filters.Filter) *filterWorl
 	})
 	for name, types := range map[string]string{"alpha": "alpha.*", "omega": "omega.*", "both": "*.message_type"} {
 		rig.RegisterHandler(t, w.Instance, name, handler, map[string]any{
-			"sources": []string{"*", inbox.OwnSource}, "message_types": []string{types}, "max_retry_count": 0,
+			"sources": []string{"*", inbox.OwnSource}, "max_retry_count": 0,
+			"message_types": []string{types, "incident.closed"}, // if it named no notice, it would get all incidents
 		})
 	}
 	if f.API == "notices" { // omega becomes a notice

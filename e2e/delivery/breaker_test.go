@@ -3,33 +3,25 @@
 package delivery_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
-	"github.com/inboxd/inboxd/internal/inbox"
 )
 
 // TestBreakerOpensAndCloses: a handler goes down and recovers without any operator action. Its messages keep their
-// retries, other handlers continue, and operators are notified. A second handler stays down.
+// retries, and other handlers continue. A second handler stays down.
 func TestBreakerOpensAndCloses(t *testing.T) {
 	t.Parallel()
 	const orders = 60
 	w := rig.NewWorld(t)
 	i := w.Start(t)
 	rig.RegisterShop(t, i)
-	var (
-		down atomic.Bool
-		mu   sync.Mutex
-		told []string
-	)
+	var down atomic.Bool
 	down.Store(true)
 	stock := rig.NewDownstream(t, func(rw http.ResponseWriter, _ *http.Request, _ []byte) {
 		if down.Load() {
@@ -37,26 +29,11 @@ func TestBreakerOpensAndCloses(t *testing.T) {
 		}
 	})
 	mail := rig.NewDownstream(t, nil)
-	pager := rig.NewDownstream(t, func(_ http.ResponseWriter, _ *http.Request, body []byte) {
-		var notice inbox.Notice
-		if err := json.Unmarshal(body, &notice); err != nil {
-			t.Errorf("the pager got %s, %v", body, err)
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		told = append(told, string(notice.Type)+" "+notice.Handler)
-		slices.Sort(told)
-	})
-	heard := func(want ...string) func() bool {
-		return func() bool {
-			mu.Lock()
-			defer mu.Unlock()
-			return slices.Equal(told, want)
-		}
+	areOpen := func(names string) bool {
+		return w.Count(t, `
+SELECT count(*) WHERE $1 = (SELECT string_agg(name, ' ' ORDER BY name) FROM breaker JOIN handler ON id = handler_id)`,
+			names) == 1
 	}
-	rig.RegisterHandler(t, i, "pager", pager.URL, map[string]any{
-		"sources": []string{"inboxd"}, "message_types": []string{"breaker.*", "delivery.*"},
-	})
 	rig.RegisterHandler(t, i, "mail", mail.URL, nil)
 	books := rig.NewDownstream(t, func(rw http.ResponseWriter, _ *http.Request,
 		_ []byte,
@@ -72,7 +49,7 @@ func TestBreakerOpensAndCloses(t *testing.T) {
 	for n := range orders {
 		i.Post(t, fmt.Sprint("order ", n))
 	}
-	rig.Eventually(t, "the pager was told", heard("breaker.opened books", "breaker.opened stock"))
+	rig.Eventually(t, "both breakers are open", func() bool { return areOpen("books stock") })
 	rig.Eventually(t, "the other handler has everything", func() bool { return mail.Distinct() == orders })
 	var shown client.HandlerView
 	i.Call(t, http.MethodGet, "/handlers/stock", nil, &shown)
@@ -88,10 +65,9 @@ func TestBreakerOpensAndCloses(t *testing.T) {
 	})
 
 	down.Store(false)
-	rig.Eventually(t, "everything is done, and the pager was told", func() bool {
+	rig.Eventually(t, "everything is done, and one breaker has closed", func() bool {
 		return w.Count(t, `SELECT count(*) FROM outcome AS o JOIN handler AS h ON h.id = o.handler_id WHERE h.name = 'stock'
-		  AND o.result = 'DONE'`) == orders &&
-			heard("breaker.closed stock", "breaker.opened books", "breaker.opened stock")()
+		  AND o.result = 'DONE'`) == orders && areOpen("books")
 	})
 	shown = client.HandlerView{}
 	i.Call(t, http.MethodGet, "/handlers/stock", nil, &shown)

@@ -25,7 +25,7 @@ func TestAHeldDatabasePagesAtItsFirstWebhook(t *testing.T) {
 	rig.RegisterShop(t, first)
 	rig.RegisterHandler(t, first, "books", rig.NewDownstream(t, nil).URL, nil)
 	first.Expect(t, 0, "handlers create plain --source inboxd --type database.* --to "+plain.URL)
-	second.Expect(t, 0, "handlers create pager --source inboxd --incidents --format pagerduty --to "+pager.URL)
+	second.Expect(t, 0, "handlers create pager --source inboxd --format pagerduty --to "+pager.URL)
 	want := func(open int, notices string, instances ...*rig.Instance) {
 		t.Helper()
 		rig.Eventually(t, "the notices are sent", func() bool {
@@ -55,12 +55,12 @@ func TestAHeldDatabasePagesAtItsFirstWebhook(t *testing.T) {
 	pager.Fail(http.StatusInternalServerError)
 	first.Post(t, "paid")
 	second.Post(t, "shipped")
-	want(1, "database.held", first, second)
+	want(1, "incident.opened", first, second)
 	stop(t, first)
 	stop(t, second)
 	restarted := w.Start(t)
 	restarted.Post(t, "refunded")
-	want(1, "database.held", restarted)
+	want(1, "incident.opened", restarted)
 	stop(t, restarted)
 
 	// A copy of this database doesn't end its alert.
@@ -73,5 +73,5 @@ func TestAHeldDatabasePagesAtItsFirstWebhook(t *testing.T) {
 	}
 
 	rig.Local(t, 0, "copy", "lift", "--database-url", w.URL)
-	want(0, "database.held database.lifted", w.Start(t))
+	want(0, "incident.opened incident.closed", w.Start(t))
 }

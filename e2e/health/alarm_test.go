@@ -69,10 +69,10 @@ func TestAlarm(t *testing.T) {
 			}
 			const create = "handlers create --source inboxd "
 			i.Expect(t, 0, create+"chat --format slack --to-file "+rig.TempFile(t, chat.URL))
-			i.Expect(t, 0, create+"pager --incidents --format pagerduty --to-file "+rig.TempFile(t, pager.URL))
+			i.Expect(t, 0, create+"pager --format pagerduty --to-file "+rig.TempFile(t, pager.URL))
 			i.Expect(t, 0, create+"plain --incidents --to "+record(&plain))
-			i.Expect(t, 0, create+"former --to "+record(&former))
-			i.Expect(t, 0, create+"filtered --incidents --expression body.severity=='warning' --to "+record(&filtered))
+			i.Expect(t, 0, create+`former --expression message_type.startsWith('database.') --to `+record(&former))
+			i.Expect(t, 0, create+"filtered --expression body.severity=='warning' --to "+record(&filtered))
 			start()
 			chat.Fail(http.StatusServiceUnavailable)
 			told := func(f *alerttest.Fake, text string) int {
@@ -106,8 +106,8 @@ func TestAlarm(t *testing.T) {
 						return s.Action == "resolve" && strings.HasSuffix(s.Key, "database/critical")
 					})
 			})
-			rig.Eventually(t, "a handler without incidents hears of the repair", func() bool {
-				return strings.Contains(former.String(), `"type":"database.repaired"`)
+			rig.Eventually(t, "a handler with an expression on replaced types hears of the repair", func() bool {
+				return strings.Contains(former.String(), `"type":"incident.closed"`)
 			})
 			var stored []string
 			rig.Eventually(t, "the stored incident follows", func() bool {
@@ -117,8 +117,8 @@ func TestAlarm(t *testing.T) {
 			if stored != nil && !strings.Contains(stored[0], `"severity":"warning"`) {
 				t.Errorf("after the repair, a second critical alert opens: %s", stored[0])
 			}
-			if strings.Contains(former.String(), "incident") || strings.Contains(filtered.String(), `"database"`) {
-				t.Errorf("handlers got what they didn't ask for: %s %s", former.String(), filtered.String())
+			if strings.Contains(filtered.String(), `"database"`) {
+				t.Errorf("a handler got what it didn't ask for: %s", filtered.String())
 			}
 		})
 	}
@@ -138,7 +138,7 @@ func TestAlarmEndsAfterARestart(t *testing.T) {
 	}
 	own.User = url.UserPassword(role, "alarm")
 	i := w.Start(t, func(c *gateway.Config) { c.DatabaseURL = own.String() })
-	const create = "handlers create --source inboxd --incidents "
+	const create = "handlers create --source inboxd "
 	i.Expect(t, 0, create+"chat --format slack --to-file "+rig.TempFile(t, chat.URL))
 	i.Expect(t, 0, create+"pager --format pagerduty --to-file "+rig.TempFile(t, pager.URL))
 	w.Exec(t, `ALTER ROLE `+role+` CONNECTION LIMIT 0`)

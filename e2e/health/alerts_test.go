@@ -48,7 +48,8 @@ func TestAlerts(t *testing.T) {
 	fakes := map[string]*alerttest.Fake{}
 	for _, format := range alerttest.Formats {
 		fakes[format] = alerttest.New(t, format)
-		run(0, "handlers create "+format+" --source inboxd --format "+format+" --to-file "+urlFile(t, fakes[format].URL))
+		run(0, "handlers create "+format+" --source inboxd --type delivery.parked --format "+format+
+			" --to-file "+urlFile(t, fakes[format].URL))
 	}
 	books := rig.NewDownstream(t, func(rw http.ResponseWriter, _ *http.Request, _ []byte) {
 		rw.Header().Set("Inbox-Result", "permanent")

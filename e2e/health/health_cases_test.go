@@ -21,7 +21,6 @@ import (
 	"github.com/inboxd/inboxd/client"
 	"github.com/inboxd/inboxd/e2e/internal/rig"
 	"github.com/inboxd/inboxd/internal/gateway"
-	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/part/queue/rabbit/rabbittest"
 	"github.com/inboxd/inboxd/internal/testing/pgtest"
 	"github.com/inboxd/inboxd/internal/testing/storetest"
@@ -30,75 +29,79 @@ import (
 var healthCases = []healthCase{
 	{
 		name: "retried-in-vain", handler: true, state: client.HealthFailing, kind: "handler_failing",
-		notice: inbox.NoticeHandlerFailing, cause: (*patient).parkedFailAgain,
+		cause: (*patient).parkedFailAgain,
 	},
 	{
 		name: "between-retries", handler: true, state: client.HealthFailing, kind: "handler_failing",
-		notice: inbox.NoticeHandlerFailing, cause: (*patient).deadHandler,
+		cause: (*patient).deadHandler,
 	},
 	{
 		name: "parked-then-discarded", handler: true, state: client.HealthDegraded, kind: "deliveries_parked",
-		notice: inbox.NoticeParked, cause: (*patient).oneParked,
+		cause: (*patient).oneParked,
 	},
 	{
 		name: "served-by-nobody", handler: true, state: client.HealthFailing, kind: "handler_stalled",
-		notice: inbox.NoticeHandlerFailing, cause: (*patient).unservedHandler,
+		cause: (*patient).unservedHandler,
 	},
 	{
 		name: "broker-down", handler: true, state: client.HealthFailing, kind: "handler_failing",
-		notice: inbox.NoticeHandlerFailing, cause: (*patient).handlersBrokerDown,
+		cause: (*patient).handlersBrokerDown,
 	},
 	{
 		name: "wrong-secret", state: client.HealthFailing, kind: "source_refusing",
-		notice: inbox.NoticeSourceStalled, cause: (*patient).wrongSecret,
+		cause: (*patient).wrongSecret,
+	},
+	{
+		name: "silent", state: client.HealthDegraded, kind: "source_silent",
+		cause: (*patient).silentSource,
 	},
 	{
 		name: "wrong-password", state: client.HealthFailing, kind: "outbox_away",
-		notice: inbox.NoticeSourceStalled, cause: (*patient).wrongPassword,
+		cause: (*patient).wrongPassword,
 	},
 	{
 		name: "row-level-security", state: client.HealthFailing, kind: "outbox_away",
-		notice: inbox.NoticeSourceStalled, cause: (*patient).hiddenRows,
+		cause: (*patient).hiddenRows,
 	},
 	{
 		name: "huge-headers", state: client.HealthDegraded, kind: "outbox_parked",
-		notice: inbox.NoticeOutboxParked, cause: (*patient).hugeHeaders,
+		cause: (*patient).hugeHeaders,
 	},
 	{
 		name: "locked-rows", state: client.HealthFailing, kind: "outbox_stalled", // a cause that inboxd doesn't know
-		notice: inbox.NoticeSourceStalled, cause: (*patient).lockedRows,
+		cause: (*patient).lockedRows,
 	},
 	{
 		name: "no-relay", state: client.HealthUnknown, kind: "outbox_unmeasured",
-		notice: inbox.NoticeSourceStalled, cause: (*patient).noRelay, roles: []string{"admin", "processor"},
+		cause: (*patient).noRelay, roles: []string{"admin", "processor"},
 	},
 	{
 		name: "unrouted-backlog", state: client.HealthDegraded, kind: "messages_unrouted",
-		notice: inbox.NoticeSourceUnrouted, cause: (*patient).unroutedBacklog,
+		cause: (*patient).unroutedBacklog,
 	},
 	{
 		name: "unrouted-on-purpose", state: client.HealthDegraded, kind: "messages_unrouted",
-		notice: inbox.NoticeSourceUnrouted, cause: (*patient).unwantedType,
+		cause: (*patient).unwantedType,
 	},
 	{
 		name: "stuck-reader", state: client.HealthFailing, kind: "queue_stalled", // a cause that inboxd doesn't know
-		notice: inbox.NoticeSourceStalled, cause: (*patient).pausedConsumer,
+		cause: (*patient).pausedConsumer,
 	},
 	{
 		name: "stream-queue", state: client.HealthFailing, kind: "queue_away",
-		notice: inbox.NoticeSourceStalled, cause: (*patient).streamQueue,
+		cause: (*patient).streamQueue,
 	},
 	{
 		name: "no-token", state: client.HealthFailing, kind: "queue_away",
-		notice: inbox.NoticeSourceStalled, cause: (*patient).noToken,
+		cause: (*patient).noToken,
 	},
 	{
 		name: "topic-deleted", state: client.HealthFailing, kind: "queue_away",
-		notice: inbox.NoticeSourceStalled, cause: (*patient).deletedTopic,
+		cause: (*patient).deletedTopic,
 	},
 	{
 		name: "records-removed", state: client.HealthDegraded, kind: "queue_skipped",
-		notice: inbox.NoticeQueueSkipped, cause: (*patient).removedRecords,
+		cause: (*patient).removedRecords,
 	},
 }
 
@@ -226,6 +229,14 @@ func (p *patient) handlersBrokerDown() func(client.Finding) {
 		"--to", "amqp://"+rig.FreeAddresses(p.T, 1)[0]+"/?routing_key=orders")
 	p.post(1, "paid")
 	return p.moveHandler
+}
+
+func (p *patient) silentSource() func(client.Finding) {
+	p.webhooks(rig.ShopSecret)
+	p.subscribe(http.StatusOK)
+	p.w.Exec(p.T, `UPDATE source SET created_at = now() - interval '2 hours', silent_after = '1 hour' WHERE name = $1`,
+		p.name)
+	return func(client.Finding) { p.post(1, "paid") }
 }
 
 func (p *patient) wrongSecret() func(client.Finding) {

@@ -24,8 +24,7 @@ type healthCase struct {
 	name    string // also of its source and its handler
 	handler bool   // the handler is sick, not the source
 	state   client.HealthState
-	kind    string           // of the finding
-	notice  inbox.NoticeType // that announces it
+	kind    string // of the finding
 	// cause brings the state about. Its repair gets the finding.
 	cause func(p *patient) (repair func(client.Finding))
 	// With roles, the case gets its own installation. Otherwise it shares one with other cases.
@@ -76,7 +75,9 @@ func newClinic(t *testing.T, roles []string) *clinic {
 			c.notices = append(c.notices, notice)
 		}
 	})
-	c.i.Command(t, 0, "handlers", "create", "pager", "--source", "inboxd", "--to", pager.URL)
+	// It has the types of 0.5.0, and so gets incidents.
+	c.i.Expect(t, 0, "handlers create pager --source inboxd --type handler.*,source.* --to "+pager.URL)
+	c.i.FindingWith(t, "handler_type_doubtful", "The handler pager gets incident.opened")
 	return c
 }
 
@@ -100,25 +101,14 @@ func (p *patient) check() {
 		return at >= 0 && health.State == p.state
 	})
 	p.allSay(p.state)
-	p.isAnnounced(p.notice, p.state)
+	p.isAnnounced(inbox.NoticeIncidentOpened)
 
 	repair(found)
 	p.allSay(client.HealthHealthy)
-	changes := []inbox.NoticeType{
-		inbox.NoticeHandlerFailing, inbox.NoticeHandlerRecovered,
-		inbox.NoticeSourceStalled, inbox.NoticeSourceUnrouted, inbox.NoticeSourceRecovered,
-	}
-	if !slices.Contains(changes, p.notice) {
-		return // it announced an event, which has no end
-	}
-	recovery := inbox.NoticeSourceRecovered
-	if p.handler {
-		recovery = inbox.NoticeHandlerRecovered
-	}
-	p.isAnnounced(recovery, client.HealthHealthy)
-	got := slices.DeleteFunc(p.announced(), func(t inbox.NoticeType) bool { return !slices.Contains(changes, t) })
-	if want := []inbox.NoticeType{p.notice, recovery}; !slices.Equal(got, want) {
-		p.Errorf("the notices of its health are %v, want %v", got, want)
+	p.isAnnounced(inbox.NoticeIncidentClosed)
+	got := slices.DeleteFunc(p.announced(), func(t inbox.NoticeType) bool { return t == inbox.NoticeIncidentUpdated })
+	if want := []inbox.NoticeType{inbox.NoticeIncidentOpened, inbox.NoticeIncidentClosed}; !slices.Equal(got, want) {
+		p.Errorf("its notices are %v, want %v", got, want)
 	}
 }
 
@@ -213,14 +203,9 @@ func (p *patient) announced() (types []inbox.NoticeType) {
 	return types
 }
 
-// isAnnounced waits for a notice, and spares the minutes for which the state has to last.
-func (p *patient) isAnnounced(notice inbox.NoticeType, state client.HealthState) {
+func (p *patient) isAnnounced(notice inbox.NoticeType) {
 	p.Helper()
-	p.until("the pager gets "+string(notice), func() bool {
-		p.w.Exec(p.T, `UPDATE health SET changed_at = changed_at - interval '5 min'
-WHERE changed_at > now() - interval '5 min' AND state = $1 AND `+p.record(), state)
-		return slices.Contains(p.announced(), notice)
-	})
+	p.until("the pager gets "+string(notice), func() bool { return slices.Contains(p.announced(), notice) })
 }
 
 // press sends an action of a finding, as the console's button does.

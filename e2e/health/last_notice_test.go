@@ -112,7 +112,7 @@ func newWatchedInbox(t *testing.T, w *rig.World, change ...func(*gateway.Config)
 		Instance: w.Start(t, change...), w: w, chat: alerttest.New(t, "slack"), pager: alerttest.New(t, "pagerduty"),
 		settings: change,
 	}
-	const create = "handlers create --source inboxd --incidents "
+	const create = "handlers create --source inboxd "
 	in.Expect(t, 0, create+"chat --format slack --to-file "+rig.TempFile(t, in.chat.URL))
 	in.Expect(t, 0, create+"pager --format pagerduty --to-file "+rig.TempFile(t, in.pager.URL))
 	return in

@@ -82,30 +82,11 @@ func TestPagerIsNotified(t *testing.T) {
 	w.CheckClean(t)
 }
 
-// TestLeaderNotices: notices that the leader creates on its own connections reach the pager too.
-func TestLeaderNotices(t *testing.T) {
-	t.Parallel()
-	w := rig.NewWorld(t)
-	i := w.Start(t)
-	rig.RegisterShop(t, i)
-	pager := rig.NewDownstream(t, func(http.ResponseWriter, *http.Request, []byte) {})
-	rig.RegisterHandler(t, i, "pager", pager.URL, map[string]any{
-		"sources": []string{"inboxd"}, "message_types": []string{string(inbox.NoticeSourceSilent)},
-	})
-	w.Exec(t, `UPDATE source SET created_at = now() - interval '1 hour', silent_after = '1 minute' WHERE name = 'shop'`)
-	i.Reported(t, "the pager was told of the silent source", func() bool { return pager.Distinct() == 1 })
-}
-
-// TestFirstRefusalIsReported: after one request, a mistyped secret shows in the source list and reaches the pager. It
-// is reported until it is fixed.
+// TestFirstRefusalIsReported: after one request, a mistyped secret shows in the source list, until it is fixed.
 func TestFirstRefusalIsReported(t *testing.T) {
 	t.Parallel()
 	w := rig.NewWorld(t)
 	i := w.Start(t)
-	pager := rig.NewDownstream(t, nil)
-	rig.RegisterHandler(t, i, "pager", pager.URL, map[string]any{
-		"sources": []string{"inboxd"}, "message_types": []string{string(inbox.NoticeSourceRefusing)},
-	})
 	rig.RegisterShop(t, i)
 	i.Call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{"a typing error"}}, nil)
 	if text := i.Command(t, 0, "sources", "list"); strings.Contains(text, "refused") {
@@ -123,7 +104,6 @@ func TestFirstRefusalIsReported(t *testing.T) {
 		}
 	}
 	i.Expect(t, 0, "sources get shop", "Reason: signature_mismatch")
-	i.Reported(t, "the pager was told", func() bool { return pager.Distinct() == 1 })
 	i.Call(t, http.MethodPatch, "/sources/shop", map[string]any{"secrets": []string{rig.ShopSecret}}, nil)
 	if text := i.Command(t, 0, "sources", "list"); !strings.Contains(text, "has accepted no request since") {
 		t.Errorf("nothing has shown that the change has helped, and it says:\n%s", text)

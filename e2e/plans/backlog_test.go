@@ -57,7 +57,7 @@ func TestSuddenBacklog(t *testing.T) {
 			for name, flags := range handlers {
 				s.run("handlers create " + name + " --source stripe --concurrency 200 --to " + s.app + " " + flags)
 			}
-			s.run("handlers create oncall --source inboxd --to " + s.app)
+			s.run("handlers create oncall --source inboxd --type *,delivery.parked --to " + s.app)
 			for n := range 20 { // a statement must not read the backlog again for each of them
 				rig.RegisterHandler(t, s.Instance, fmt.Sprint("idle", n), s.app,
 					map[string]any{"message_types": []string{"none"}, "ordering": "key"})

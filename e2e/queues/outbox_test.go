@@ -4,7 +4,6 @@ package queues_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -378,17 +377,6 @@ func TestRefusedEvent(t *testing.T) {
 		t.Fatal(err)
 	}
 	i := w.Start(t)
-	told := make(chan inbox.Notice, 2)
-	pager := rig.NewDownstream(t, func(_ http.ResponseWriter, _ *http.Request, body []byte) {
-		var notice inbox.Notice
-		if err := json.Unmarshal(body, &notice); err != nil {
-			t.Errorf("the pager got %s, %v", body, err)
-		}
-		told <- notice
-	})
-	rig.RegisterHandler(t, i, "pager", pager.URL, map[string]any{
-		"sources": []string{"inboxd"}, "message_types": []string{"outbox.*"},
-	})
 	rig.RegisterOutbox(t, i, "orders", shop.URL)
 	var stats struct {
 		Outboxes []struct {
@@ -407,9 +395,6 @@ func TestRefusedEvent(t *testing.T) {
 	})
 	if n := w.Count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 't'`); n != 2 {
 		t.Errorf("%d events are in the inbox, want the 2 others", n)
-	}
-	if notice := <-told; notice.Type != inbox.NoticeOutboxParked || notice.Source != "orders" {
-		t.Errorf("the pager was told %+v", notice)
 	}
 	if p := stats.Parking[0]; p.Place != "outbox_parked" || p.Source != "orders" || p.Count.Count != 1 ||
 		!slices.Equal(p.Find, []string{"/api/v1/sources/orders/tasks"}) {

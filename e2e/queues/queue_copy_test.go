@@ -99,7 +99,6 @@ func TestSkippedMessagesAreReported(t *testing.T) {
 	url, kafka := newTopics(t)
 	w := rig.NewWorld(t)
 	i := w.Start(t, rig.Healthy)
-	rig.RegisterHandler(t, i, "pager", rig.NewDownstream(t, nil).URL, map[string]any{"sources": []string{"inboxd"}})
 	i.Command(t, 0, "sources", "create", "erp", "--provider", "queue", "--queue", url+"in&group=erp")
 	stored := func(n int) {
 		t.Helper()
@@ -135,9 +134,6 @@ func TestSkippedMessagesAreReported(t *testing.T) {
 	}
 	if text := i.Command(t, 0, "sources", "list"); !strings.Contains(text, "removed up to 4 messages") {
 		t.Errorf("inboxd sources list says\n%s", text)
-	}
-	if n := w.Count(t, `SELECT count(*) FROM inbox_message WHERE message_type = 'queue.skipped'`); n != 1 {
-		t.Errorf("there are %d notices, want 1", n)
 	}
 	rig.Eventually(t, "the metric has them", func() bool {
 		return strings.Contains(rig.Scrape(t, i), `inboxd_queue_skipped{source="erp"} 4`)

@@ -63,7 +63,6 @@ func TestGapCheck(t *testing.T) {
 	i.Expect(t, 1, "gaps check shop --since 3d")
 	i.Expect(t, 0, "gaps get shop --limit 1 --all", "5 events are missing", f.ID(5))
 	i.Expect(t, 1, "doctor", "4 events that the provider lists never arrived", "almost certainly has a wrong secret")
-	rig.Eventually(t, "the notice is delivered", func() bool { return pager.Distinct() == 1 })
 	rig.Eventually(t, "the metric counts the events", func() bool {
 		return i.Metric(t, `inboxd_gap_missing_events{source="shop"}`) == 5
 	})
@@ -87,6 +86,9 @@ func TestGapCheck(t *testing.T) {
 	i.Expect(t, 0, "gaps list", "running 0%")
 	close(release)
 	rig.Eventually(t, "the missing events are delivered", func() bool { return books.Distinct() == 6 })
+	rig.Eventually(t, "the stored events are announced", func() bool {
+		return w.Count(t, `SELECT count(*) FROM outcome JOIN inbox_message USING (id) WHERE message_type = 'gap.found'`) == 1
+	})
 	i.Expect(t, 0, "gaps check shop --since 3d")
 	i.Expect(t, 0, "sources get shop", "Complete up to")
 	for n := range 6 {
@@ -114,7 +116,7 @@ func TestGapCheck(t *testing.T) {
 
 	f.ExpireKey()
 	i.Command(t, 0, "sources", "change", "shop", "--on-gap", "store", "--gap-types", "invoice.*")
-	rig.Eventually(t, "the failure is announced", func() bool { return pager.Distinct() == 3 })
+	i.FindingWith(t, "gap_check_failing", "can't run")
 	i.Expect(t, 0, "sources get shop", "degraded", "The gap check of the source shop can't run")
 	w.CheckClean(t)
 }

@@ -50,7 +50,6 @@ func Twins(handlers []*Handler) map[string]string {
 // twinSubscription is one source and one type of a handler, with the settings that tell its messages from another's.
 type twinSubscription struct {
 	source, messageType, expression, transform string
-	incidents                                  bool
 }
 
 // findTwins uses an index, because thousands of handlers may share a URL.
@@ -59,7 +58,7 @@ func findTwins(handlers []*Handler, twins map[string]string) {
 		for _, h := range handlers {
 			for _, source := range h.Sources {
 				for _, messageType := range h.MessageTypes {
-					do(h, twinSubscription{source, messageType, h.Expression, h.Transform, h.Incidents})
+					do(h, twinSubscription{source, messageType, h.Expression, h.Transform})
 				}
 			}
 		}

@@ -149,10 +149,6 @@ type Handler struct {
 
 	Format Format // makes it an alert handler, whose URL is a secret as a whole; see MaskAlertURL
 
-	// Incidents selects which notices of OwnSource the handler can get: those about incidents, instead of those about
-	// single conditions. It doesn't affect the messages of other sources.
-	Incidents bool
-
 	// SecretURL is the complete URL if the database returned URL with its secrets masked. Otherwise it is "". After the
 	// handler's references are resolved, both fields contain the complete URL.
 	SecretURL Secret
@@ -292,7 +288,7 @@ func (h *Handler) Lease() time.Duration {
 // Subscribes reports whether the handler subscribes to this source and message type. It doesn't evaluate the handler's
 // expression.
 func (h *Handler) Subscribes(source, messageType string) bool {
-	return h.SubscribesTo(source) && matchesAny(h.MessageTypes, messageType) && h.Admits(source, messageType)
+	return h.SubscribesTo(source) && h.takesType(source, messageType) && h.Admits(source, messageType)
 }
 
 // SubscribesTo reports whether the handler subscribes to this source. OwnSource matches only by name, not by a glob.

@@ -54,7 +54,6 @@ func HandlerSettings(h *Handler) []Setting {
 		{"transform", &h.Transform},
 		{"body_form", &h.BodyForm},
 		{"format", &h.Format},
-		{"incidents", &h.Incidents},
 		{"as_provider", &h.AsProvider},
 		{"signed_url", &h.SignedURL},
 		{"type_in_url", &h.TypeInURL},

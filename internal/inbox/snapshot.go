@@ -79,7 +79,7 @@ func (s *Snapshot) Handler(id int64) *Handler {
 // subscribers calls do for each handler that subscribes to this source and message type. It doesn't evaluate
 // expressions.
 func (s *Snapshot) subscribers(source, messageType string, do func(*Handler)) {
-	if s.directory != nil {
+	if s.directory != nil && source != OwnSource { // the index doesn't know the rules for notices, which are rare
 		s.directory.subscribers(source, messageType, do)
 		return
 	}

@@ -82,7 +82,7 @@ func (t *topics) forEachMatch(under topic, source, messageType string, do func(*
 	for _, s := range t.handlers[under] {
 		first := slices.IndexFunc(s.handler.MessageTypes, func(glob string) bool { return Match(glob, messageType) })
 		subscribed := first == s.which && (under.source == source || s.handler.SubscribesTo(source))
-		if subscribed && s.handler.Admits(source, messageType) {
+		if subscribed {
 			do(s.handler)
 		}
 	}

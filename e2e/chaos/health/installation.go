@@ -130,7 +130,7 @@ func (in *installation) start(ctx context.Context) error {
 // createAlertHandler creates a handler for notices, which calls the path with its name.
 func (in *installation) createAlertHandler(ctx context.Context, name string) error {
 	args := []string{"handlers", "create", name, "--source=inboxd", "--to=" + in.server.URL + "/" + name}
-	_, err := in.inboxd(ctx, "", append(args, "--incidents", "--backoff-cap=15s")...)
+	_, err := in.inboxd(ctx, "", append(args, "--backoff-cap=15s")...)
 	return err
 }
 

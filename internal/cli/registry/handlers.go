@@ -153,7 +153,7 @@ type handlerFlags struct {
 	TenantRate  *float64 `placeholder:"N" help:"Maximum delivery attempts per second for each tenant, across all inboxd instances; 0 means no limit. The source's --tenant-key says where the tenant is."`
 	TenantBurst *int     `placeholder:"N" help:"Number of attempts that an idle tenant gets at once, despite --tenant-rate; 0 allows one second's worth."`
 
-	Incidents                *bool `help:"With --source inboxd, send a notice when an incident opens, changes and closes, instead of one for each condition."`
+	Incidents                *bool `hidden:"" help:"No effect: every handler of notices gets incidents."`
 	IgnoreExpressionFailures *bool `help:"Don't warn when the handler misses a message because --expression fails on it."`
 }
 

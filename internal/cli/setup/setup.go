@@ -278,7 +278,7 @@ func (s *setup) createAlerts(ctx context.Context) error {
 	defer g.Close()
 	entry, _ := json.Marshal(client.NewHandler{
 		Name: alertHandler, URL: s.AlertURL, Format: cli.TextOrNil(s.AlertFormat),
-		Sources: []string{inbox.OwnSource}, Incidents: new(true),
+		Sources: []string{inbox.OwnSource},
 	})
 	_, err = g.Apply(ctx, "inboxd setup", client.ApplyRequest{Owner: "inboxd setup", Handlers: []json.RawMessage{entry}})
 	return err

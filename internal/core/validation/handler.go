@@ -37,8 +37,6 @@ func checkKind(h *inbox.Handler) error {
 // Dependent refuses the settings that have no effect without another one.
 func Dependent(h *inbox.Handler) error {
 	switch {
-	case h.Incidents && !h.SubscribesTo(inbox.OwnSource):
-		return invalid("incidents", "needs "+inbox.OwnSource+" in sources, because that source sends the notices")
 	case h.PullEvery != 0 && !h.Pull:
 		return invalid("pull_every", "is only for a pull handler")
 	case h.MaxConcurrency != 0 && !h.PassRejected:

@@ -30,7 +30,7 @@ func (i Installation) Review(handlers []*inbox.Handler) []Missing {
 	if !slices.ContainsFunc(handlers, alerts) {
 		found = append(found, missing("no_alerts", "No active handler gets inboxd's alerts.",
 			"Nobody is told when an app is down or a provider's requests are refused.",
-			"inboxd handlers create alerts --source inboxd --incidents --format slack --to-file -"))
+			"inboxd handlers create alerts --source inboxd --format slack --to-file -"))
 	}
 	if !i.Heartbeat {
 		found = append(found, missing("no_heartbeat", "inboxd has no heartbeat.",

@@ -92,7 +92,7 @@ func (f *fixture) erasedIDs(t *testing.T) string {
 func TestEraseAnswers(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.Subscribe(t, "*")
+	f.Subscribe(t, "*", "delivery.parked")
 	id := f.MustInsert(t, f.personal("a"))[0].ID
 	first := f.MustClaim(t, 1)[0]
 	answer := quoting(storetest.Permanent(first))
@@ -117,6 +117,12 @@ func TestEraseAnswers(t *testing.T) {
 		}
 	}
 	reportBreaker(answer.Error)
+	opened := inbox.Notice{
+		ID: "incident.opened/1/1", Type: inbox.NoticeIncidentOpened, Handler: "books", Text: answer.Error,
+	}
+	if err := f.Tell(t.Context(), opened); err != nil {
+		t.Fatal(err)
+	}
 	other := f.MustInsert(t, f.NewMessage("other"))[0].ID
 	unrelated := storetest.Permanent(f.MustClaim(t, 1)[0])
 	unrelated.Error = "answered 500: out of stock"

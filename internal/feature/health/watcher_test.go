@@ -171,7 +171,7 @@ SELECT 1000 + n, $1, 1, $2, $2, 'DISCARDED' FROM generate_series(1, $3) AS n`
 // play runs a Watcher through the phases, with a turn every 10 s of its clock. It returns the stored notices.
 func play(t *testing.T, phases []phase) []inbox.Notice {
 	f := storetest.New(t)
-	f.Exec(t, `UPDATE handler SET incidents = true WHERE id = $1`, f.Subscribe(t, "*").ID)
+	f.Subscribe(t, "*")
 	snapshots := f.Snapshots()
 	if err := snapshots.Refresh(t.Context()); err != nil {
 		t.Fatal(err)

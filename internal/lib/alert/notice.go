@@ -30,12 +30,6 @@ const TypeTest = "inboxd.ping"
 const (
 	DatabaseIncident = "database" // the subject in their ids
 	HoldIncident     = "hold-"    // the start of that subject for a held database
-
-	// These are their types for a handler that doesn't get incidents.
-	DatabaseFailing  = "database.failing"
-	DatabaseRepaired = "database.repaired"
-	DatabaseHeld     = "database.held"
-	DatabaseLifted   = "database.lifted"
 )
 
 // The types of the notices about an incident.
@@ -62,32 +56,30 @@ type kind struct {
 }
 
 var kinds = map[string]kind{
-	"handler.failing":    {"Handler NAME is failing", critical, ""},
-	"handler.paused":     {"Handler NAME was paused", critical, ""}, // stored by 0.4.7 or earlier
-	"handler.recovered":  {"Handler NAME has recovered", resolved, ""},
-	"handler.repaired":   {"Handler NAME has got a newest state again", info, ""}, // stored by 0.5.0
-	"breaker.opened":     {"The breaker of NAME is open", warning, ""},
-	"breaker.closed":     {"The breaker of NAME is closed", resolved, ""},
 	"delivery.parked":    {"Deliveries to NAME are parked", failure, "/parked?handler=NAME"},
-	"source.stalled":     {"Source NAME is stalled", critical, ""},
-	"source.refusing":    {"Source NAME refuses requests", critical, "/quarantine?source=NAME"},
-	"source.unrouted":    {"Messages of NAME reach no handler", warning, ""},
-	"source.recovered":   {"Source NAME has recovered", resolved, ""},
-	"source.silent":      {"Source NAME is silent", failure, ""},
-	"gap.found":          {"Events of NAME never arrived", failure, ""},
-	"gap.failed":         {"The gap check of NAME can't run", failure, ""},
-	"outbox.parked":      {"Events in the outbox of NAME are parked", failure, ""},
-	"queue.waiting":      {"Messages in the queue of NAME aren't stored", critical, ""},
-	"queue.held":         {"The queue of NAME has unreadable messages", failure, "/quarantine?held=true&source=NAME"},
-	"queue.skipped":      {"The queue of NAME removed unread messages", failure, ""},
+	"gap.found":          {"Events of NAME never arrived", warning, ""},
 	"partition.missing":  {"Partitions were missing", warning, "/system"},
 	"snapshot.held":      {"Dead rows can't be removed", warning, "/system"},
 	"database.recovered": {"The database had a failover, crash or restore", warning, "/system"},
-	DatabaseFailing:      {"The database is failing", critical, "/system"},
-	DatabaseRepaired:     {"The database works again", resolved, "/system"},
-	DatabaseHeld:         {"A held database gets webhooks", critical, "/system"},
-	DatabaseLifted:       {"The database's hold is lifted", resolved, "/system"},
 	TypeTest:             {"Test of the handler NAME", info, ""},
+
+	// Only 0.5.0 and earlier releases store these. Without its entry, a recovery would page.
+	"handler.failing":   {"Handler NAME is failing", critical, ""},
+	"handler.paused":    {"Handler NAME was paused", critical, ""},
+	"handler.recovered": {"Handler NAME has recovered", resolved, ""},
+	"handler.repaired":  {"Handler NAME has got a newest state again", info, ""},
+	"breaker.opened":    {"The breaker of NAME is open", warning, ""},
+	"breaker.closed":    {"The breaker of NAME is closed", resolved, ""},
+	"source.stalled":    {"Source NAME is stalled", critical, ""},
+	"source.refusing":   {"Source NAME refuses requests", critical, "/quarantine?source=NAME"},
+	"source.unrouted":   {"Messages of NAME reach no handler", warning, ""},
+	"source.recovered":  {"Source NAME has recovered", resolved, ""},
+	"source.silent":     {"Source NAME is silent", failure, ""},
+	"gap.failed":        {"The gap check of NAME can't run", failure, ""},
+	"outbox.parked":     {"Events in the outbox of NAME are parked", failure, ""},
+	"queue.waiting":     {"Messages in the queue of NAME aren't stored", critical, ""},
+	"queue.held":        {"The queue of NAME has unreadable messages", failure, "/quarantine?held=true&source=NAME"},
+	"queue.skipped":     {"The queue of NAME removed unread messages", failure, ""},
 }
 
 // Knows reports whether a type of notice has its own title and severity.

@@ -64,16 +64,14 @@ var ownIncident = incident{
 	severities: []string{critical, warning},
 }
 
-// incidents joins the notices that report one problem, so that it pages once. source.unrouted has its own incident,
-// because an open warning would otherwise absorb the page for a stalled source.
+// incidents joins the notices that report one problem, so that it pages once. All but the first are for the notices
+// that 0.5.0 has stored, such as during an upgrade.
 var incidents = []incident{
 	ownIncident,
 	{problems: []string{"handler.failing", "handler.paused"}, recovery: "handler.recovered"},
 	{problems: []string{"breaker.opened"}, recovery: "breaker.closed"},
 	{problems: []string{"source.stalled", "source.refusing", "queue.waiting"}, recovery: "source.recovered"},
 	{problems: []string{"source.unrouted"}, recovery: "source.recovered"},
-	{problems: []string{DatabaseFailing}, recovery: DatabaseRepaired},
-	{problems: []string{DatabaseHeld}, recovery: DatabaseLifted},
 }
 
 func sendPagerDuty(w *Webhook, d *Delivery) error {

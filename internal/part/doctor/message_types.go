@@ -30,6 +30,14 @@ func (v *verdict) doubtfulTypes(h *inbox.Handler) {
 				"write ? for each space or separator in it.",
 		).addCommand("inboxd handlers change " + h.Name + " --type TYPE,TYPE")
 	}
+
+	for _, problem := range h.OutdatedWarnings() {
+		severity, effect := severityNote, "Its alerts still arrive."
+		if h.OutdatedSetting() == "transform" {
+			severity, effect = severityWarning, "Until then, its alerts may be wrong or fail."
+		}
+		v.advise(severity, "handler_type_doubtful", problem, effect)
+	}
 }
 
 // misspelledTypes notes the types that nearly equal a received one. If another handler takes that one, its messages

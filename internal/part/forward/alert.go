@@ -169,10 +169,8 @@ func (a *alertAttempt) latest(
 		return nil, nil
 	}
 
-	// Incidents isn't checked: if it has changed, the notices from before the change must still end in their last state.
-	types = slices.DeleteFunc(slices.Clone(types), func(t string) bool {
-		return !slices.ContainsFunc(a.handler.MessageTypes, func(glob string) bool { return inbox.Match(glob, t) })
-	})
+	isUnwanted := func(t string) bool { return !a.handler.Subscribes(inbox.OwnSource, t) }
+	types = slices.DeleteFunc(slices.Clone(types), isUnwanted)
 	m, err := cfg.Notices.LatestNotice(ctx, a.result.Claim, types, subject)
 	if err != nil {
 		cfg.Logger.Warn().Err(err).Str("handler", a.handler.Name).Func(spans.Log(a.result.Traceparent)).

@@ -170,10 +170,5 @@ func (c core) HandlersWithBreakers(ctx context.Context, ids []int64) ([]*inbox.H
 }
 
 func (c core) OpenBreakers(ctx context.Context) (map[int64]inbox.OpenBreaker, error) {
-	breakers, err := breakersOf(ctx, c.db.pool)
-	open := make(map[int64]inbox.OpenBreaker, len(breakers))
-	for id, b := range breakers {
-		open[id] = b.OpenBreaker
-	}
-	return open, err
+	return c.db.readBreakers(ctx)
 }

@@ -48,9 +48,9 @@ func (db *DB) Handler(ctx context.Context, name string) (*inbox.Handler, error) 
 }
 
 var insertHandler = `
-INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, secret_grants, safe_defaults,
+INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, secret_grants, safe_defaults, incidents,
     ` + handlerSettings.Names + `)
-VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, @secret_grants, @safe_defaults,
+VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, @secret_grants, @safe_defaults, @incidents,
     ` + handlerSettings.Values + `)
 RETURNING id, created_at, updated_at`
 
@@ -102,7 +102,7 @@ func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handle
 var updateHandler = `
 UPDATE handler
 SET secrets = @secrets, secret_info = @secret_info, credentials = @credentials, sealed_url = @sealed_url,
-    secret_grants = @secret_grants,
+    secret_grants = @secret_grants, incidents = coalesce(@incidents, incidents),
     pause_reason = CASE WHEN @paused THEN pause_reason ELSE '' END, updated_at = now(), ` + handlerSettings.Changes + `
 WHERE id = @id
 RETURNING updated_at`
@@ -156,6 +156,7 @@ func (db *DB) changeHandler(
 		known, had, wasURL, wasLatestOnly := handler.SecretInfo, handler.Credentials, handler.URL, handler.LatestOnly
 		former := db.ResolveHandler(handler)
 		former.Sources = slices.Clone(handler.Sources)
+		wasSubscription := subscriptionOf(handler)
 		refused = edit(handler, now)
 		if refused != nil {
 			return refused
@@ -195,6 +196,9 @@ func (db *DB) changeHandler(
 		}
 		handler.SecretFault = db.handlerFault(handler)
 		args := handlerArgs(handler, secrets)
+		if subscriptionOf(handler) == wasSubscription {
+			args["incidents"] = nil // a program on 0.5.0's notices gets them again after a rollback
+		}
 		args["id"] = handler.ID
 		args["credentials"] = credentials
 		args["url"] = url.text
@@ -280,5 +284,11 @@ func handlerArgs(h *inbox.Handler, secrets []string) pgx.StrictNamedArgs {
 	args := pg.SettingArgs(storedHandler(h))
 	args["secrets"] = secrets
 	args["secret_grants"] = h.SecretGrants
+	args["incidents"] = h.IncidentsColumn()
 	return args
+}
+
+// subscriptionOf returns the settings on which the column incidents depends, in a form that can be compared.
+func subscriptionOf(h *inbox.Handler) string {
+	return fmt.Sprintf("%q %q %q %q", h.Sources, h.MessageTypes, h.Expression, h.Transform)
 }
