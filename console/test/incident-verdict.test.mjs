@@ -8,7 +8,7 @@ test('a deleted handler’s discards need action until they are replayed', async
   const down = await handler(t, () => 503)
   const oncall = await handler(t)
   await inboxd.call('POST', '/sources', { name: 'code', provider: 'github', mock: true })
-  await inboxd.call('POST', '/handlers', { name: 'oncall', url: oncall.url, sources: ['inboxd'], incidents: true })
+  await inboxd.call('POST', '/handlers', { name: 'oncall', url: oncall.url, sources: ['inboxd'] })
   await inboxd.call('POST', '/handlers', { name: 'books', url: down.url, sources: ['code'] })
   await inboxd.send('code', '--count', '12')
   await inboxd.call('DELETE', '/handlers/books?discard_unfinished=true')

@@ -179,9 +179,7 @@ test('a finding that its subject’s page lacks doesn’t take the incident’s 
 
 test('the settings of incidents and intended findings', async t => {
   const inboxd = await start(t)
-  const { url } = await handler(t)
   await inboxd.call('POST', '/sources', { name: 'code', provider: 'github', mock: true })
-  await inboxd.call('POST', '/handlers', { name: 'oncall', url, sources: ['inboxd'] })
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers?new' })
   await page.getByRole('radio', { name: 'For inboxd' }).check()
   await page.getByLabel('Name').first().fill('nightly')
@@ -195,8 +193,6 @@ test('the settings of incidents and intended findings', async t => {
   for (const [at, label, value, field, want] of [
     ['/handlers/nightly', 'Poll interval', '', 'pull_every', undefined],
     ['/handlers/nightly', 'Expression failures', 'intended', 'ignore_expression_failures', true],
-    ['/handlers/oncall', 'Notices', 'one per incident', 'incidents', true],
-    ['/handlers/oncall', 'Notices', 'one per condition', 'incidents', undefined],
     ['/sources/code', 'Different bodies', 'intended', 'ignore_different_bodies', true]
   ]) {
     await page.goto(`/console${at}?tab=settings`)

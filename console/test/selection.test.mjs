@@ -130,7 +130,8 @@ test('replay exactly what a handler has accepted since a time', async t => {
   })
 
   await t.test('notices are hidden until they are asked for', async () => {
-    await inboxd.call('POST', '/handlers', { name: 'pager', url: shipping.url, sources: ['inboxd'] })
+    const subscription = { sources: ['inboxd'], message_types: ['delivery.parked'] }
+    await inboxd.call('POST', '/handlers', { name: 'pager', url: shipping.url, ...subscription })
     const stock = await handler(t, () => 500)
     await inboxd.call('POST', '/handlers', { name: 'stock', url: stock.url, sources: ['shop'], max_retry_count: 0 })
     await post(inboxd, { id: 'refused', type: 'order.refused' })

@@ -242,19 +242,20 @@ test('a source’s row still leads to the secret after another wrong one', async
   assert.equal(await page.getByRole('button', { name: 'Send a test event…' }).count(), 0, 'it would be refused')
 })
 
-test('a subscription’s form saves a type that is split, and shows the settings that change with it', async t => {
+test('a subscription’s form saves a type that is split, and shows the warnings that come with it', async t => {
   const inboxd = await start(t)
   const app = await handler(t)
   await shop(inboxd)
   await shop(inboxd, 'mail')
-  const subscription = { sources: ['shop', 'inboxd'], message_types: ['a,b'], incidents: true }
+  await inboxd.call('POST', '/handlers', { name: 'oncall', url: app.url + 'oncall', sources: ['inboxd'] })
+  const subscription = { sources: ['shop'], message_types: ['a,b'] }
   await inboxd.call('POST', '/handlers', { name: 'app', url: app.url, ...subscription })
   const page = await open(t, inboxd, { token: await inboxd.token('admin'), at: '/handlers/app?tab=settings' })
   const section = page.getByRole('region', { name: 'Subscription', exact: true })
   await section.getByRole('button', { name: 'Test and change…' }).click()
   await section.getByLabel('Message types').fill('a\nb')
   // What a colleague adds meanwhile stays, in a field that the user changes and in another one.
-  const sources = ['shop', 'inboxd', 'mail']
+  const sources = ['shop', 'mail']
   await inboxd.call('PATCH', '/handlers/app', { sources, message_types: ['a,b', 'c'] })
   await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange'))) // the page polls at once
   await settle(page)
@@ -264,6 +265,6 @@ test('a subscription’s form saves a type that is split, and shows the settings
   assert.deepEqual([saved.sources, saved.message_types], [sources, ['c', 'a', 'b']])
 
   await section.getByRole('button', { name: 'Test and change…' }).click()
-  await section.getByRole('checkbox', { name: 'inboxd' }).uncheck()
-  await section.getByRole('rowheader', { name: 'Notices' }).waitFor()
+  await section.getByRole('checkbox', { name: 'inboxd' }).check()
+  await section.getByText('The handler app gets incident.opened').waitFor()
 })

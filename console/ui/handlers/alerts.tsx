@@ -53,7 +53,7 @@ export function NewAlertHandler(): JSX.Element {
     const secret = (form.get('secret') as string).trim()
     const url =
       paging && !secret.includes('/') ? `https://${form.get('host')}/v2/enqueue?routing_key=${secret}` : secret
-    const body = { name: form.get('name') as string, format, url, sources: ['inboxd'], incidents: true }
+    const body = { name: form.get('name') as string, format, url, sources: ['inboxd'] }
     return call('post', '/handlers', { body })
   }
   const result = () => (

@@ -171,16 +171,9 @@ const pullEvery: HandlerSetting = {
   off: 'continuous'
 }
 
-const incidents: HandlerSetting = {
-  field: 'incidents',
-  label: 'Notices',
-  hint: 'an incident joins the conditions of one source or handler',
-  choices: { true: 'one per incident', '': 'one per condition' }
-}
-
 const httpSwitches = ['as_provider', 'check_answer', 'type_in_url', 'keep_answers']
 const pushOnly = ['concurrency', 'max_concurrency', 'permanent_statuses', 'signed_url', ...httpSwitches]
-const switches = [...httpSwitches, 'ignore_expression_failures', 'incidents', 'pass_rejected']
+const switches = [...httpSwitches, 'ignore_expression_failures', 'pass_rejected']
 
 // forPull adapts a setting to a pull handler, and omits it if it has no effect there.
 function forPull(s: HandlerSetting): HandlerSetting[] {
@@ -198,7 +191,6 @@ function forAlerts(s: HandlerSetting): HandlerSetting[] {
 
 const allSettings = (h: Handler): HandlerSetting[] => [
   ...common(h),
-  ...(h.sources.includes('inboxd') ? [incidents] : []),
   ...[...burstSettings(h), ...advanced(h)].map(s => ({ ...s, advanced: true }))
 ]
 

@@ -74,7 +74,7 @@ export function Subscribe({ value, onChange, folded = false }: Props): JSX.Eleme
                 return (
                   <label key={name}>
                     <input type="checkbox" checked={on} onChange={() => onChange({ ...value, sources: next })} /> {name}
-                    {name === 'inboxd' ? <small> inboxd’s own notices, such as about parked deliveries</small> : null}
+                    {name === 'inboxd' ? <small> inboxd’s own notices, such as about incidents</small> : null}
                   </label>
                 )
               })}
