@@ -1,7 +1,9 @@
 package api
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -33,15 +35,65 @@ func (s *server) LookUp(ctx context.Context, request LookUpRequestObject) (LookU
 	}
 	spellings := browse.Spellings(keys)
 	for i, m := range page.Items {
-		found := Found{Message: showMessage(m), Deliveries: showDeliveries(m.Deliveries)}
-		found.Message.Match = showKeyMatch(m, spellings)
-		found.OtherKeys = otherKeys(m, spellings)
-		for _, v := range m.LookupValues {
-			found.LookupValues = append(found.LookupValues, LookupValue(v))
-		}
-		list.Items[i] = found
+		removed := &Match{In: "lookup_key", Text: spellings[0].Key} // the value was removed a moment ago
+		list.Items[i] = showFound(m, cmp.Or(showKeyMatch(m, spellings), removed), spellings)
 	}
-	return list, nil
+	list.Related, list.MoreRelated, err = s.related(ctx, page.Items, spellings)
+	return list, err
+}
+
+// related returns the messages that share an ordering key with a match, as a refund does with its payment. They are of
+// a match's source, so the token may see them.
+func (s *server) related(
+	ctx context.Context, matches []*inbox.MessageState, spellings []browse.Spelling,
+) (related []Found, more bool, err error) {
+	var followed []*inbox.MessageState
+	isBroad := make(map[int64]bool) // by source
+	for _, m := range matches {
+		isLookedUp := slices.ContainsFunc(spellings, func(s browse.Spelling) bool { return s.Key == m.OrderingKey })
+		if m.OrderingKey == "" || isLookedUp {
+			continue
+		}
+		if _, known := isBroad[m.SourceID]; !known {
+			if isBroad[m.SourceID], err = s.hasBroadOrderingKey(ctx, m.SourceID); err != nil {
+				return nil, false, err
+			}
+		}
+		if !isBroad[m.SourceID] {
+			followed = append(followed, m)
+		}
+	}
+
+	messages, more, err := s.cfg.Store.Related(ctx, followed)
+	for _, m := range messages {
+		if showKeyMatch(m, spellings) == nil { // or it is a match on another page
+			m.Limit(within(ctx))
+			related = append(related, showFound(m, &Match{In: "related", Text: m.OrderingKey}, spellings))
+		}
+	}
+	return related, more, err
+}
+
+// hasBroadOrderingKey reports whether a source's ordering key may stand for more than one object.
+func (s *server) hasBroadOrderingKey(ctx context.Context, id int64) (bool, error) {
+	source, err := s.cfg.Store.SourceByID(ctx, id)
+	if errors.Is(err, inbox.ErrNotFound) {
+		return true, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	_, spans := s.cfg.Catalog.OrderingKey(source)
+	return spans != "", nil
+}
+
+func showFound(m *inbox.MessageState, match *Match, spellings []browse.Spelling) Found {
+	found := Found{Message: showMessage(m), Deliveries: showDeliveries(m.Deliveries), OtherKeys: otherKeys(m, spellings)}
+	found.Message.Match = match
+	for _, v := range m.LookupValues {
+		found.LookupValues = append(found.LookupValues, LookupValue(v))
+	}
+	return found
 }
 
 // lookupName identifies the list of a lookup in its cursors. A stored key has no NUL, so other keys have another name.
@@ -53,7 +105,8 @@ func lookupName(keys []string) string {
 	return "lookup " + strings.Join(stored, "\x00")
 }
 
-// showKeyMatch says which of a message's keys equals the first spelling that it has. A lookup key says the most.
+// showKeyMatch says which of a message's keys equals the first spelling that it has, or returns nil. A lookup key says
+// the most.
 func showKeyMatch(m *inbox.MessageState, spellings []browse.Spelling) *Match {
 	for _, s := range spellings {
 		for _, v := range m.LookupValues {
@@ -73,11 +126,11 @@ func showKeyMatch(m *inbox.MessageState, spellings []browse.Spelling) *Match {
 			return &Match{In: "webhook_id", Text: s.Key}
 		}
 	}
-	return &Match{In: "lookup_key", Text: spellings[0].Key} // the value was removed a moment ago
+	return nil
 }
 
-// otherKeys returns the keys of a message that weren't looked up, and may lead to related messages. A Shopify refund
-// lacks its order's number, but shares the order's ordering key. A business key or an id names only this event.
+// otherKeys returns the keys of a message that weren't looked up, and may lead to the messages of other sources. A
+// business key or an id names only this event.
 func otherKeys(m *inbox.MessageState, spellings []browse.Spelling) (others []string) {
 	for _, v := range append([]inbox.LookupValue{{Value: m.OrderingKey}}, m.LookupValues...) {
 		lookedUp := slices.ContainsFunc(spellings, func(s browse.Spelling) bool { return s.Finds(v) })

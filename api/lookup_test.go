@@ -67,6 +67,56 @@ func TestLookUpSeveralKeys(t *testing.T) {
 	g.refused(t, api.ProblemBadRequest, "GET", "/api/v1/lookup?key=m1&cursor="+*first.Next, "")
 }
 
+func TestLookUpAddsRelatedMessages(t *testing.T) {
+	t.Parallel()
+	g, mine := twoTenants(t)
+	g.store(t, "refund", "other-tenant")
+	g.exec(t, `UPDATE inbox_message SET ordering_key = 'pi_1', tenant = nullif(message_id, 'refund')
+		WHERE message_id IN ('refund', 'other-tenant')`)
+	g.exec(t, `UPDATE inbox_message SET ordering_key = 'pi_1' WHERE message_id IN ('m1', 'm2', 'foreign-1')`)
+	check := func(as *gateway, query, want string) api.FoundList {
+		t.Helper()
+		page := into[api.FoundList](t, as.must(t, 200, "GET", "/api/v1/lookup?"+query, ""))
+		var got []string
+		for _, f := range page.Related {
+			got = append(got, fmt.Sprint(f.Message.MessageID, ":", len(f.Deliveries)))
+			if m := f.Message.Match; m.In != "related" || m.Text != "pi_1" {
+				t.Errorf("%s is marked with %+v, want related and pi_1", f.Message.MessageID, m)
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s adds %q with their numbers of deliveries, want %q", query, got, want)
+		}
+		return page
+	}
+	check(g, "key=m1", "refund:2 m2:2")
+	check(mine, "key=m1", "refund:1 m2:1")
+	check(mine, "key=foreign-1", "")
+	check(g, "key=m3", "") // it has no ordering key
+	check(g, "key=m1&other_key=m2&limit=1", "refund:2")
+	check(g, "key=pi_1&limit=1", "")
+
+	const erasure = `{"dry_run": true, "filter": {"key": ["m1"]}}`
+	erased := into[api.ErasureReport](t, g.must(t, 200, "POST", "/api/v1/erasures", erasure))
+	if len(erased.Messages) != 1 {
+		t.Errorf("the erasure selects %+v, want only the match", erased.Messages)
+	}
+
+	var many, newest []string
+	for n := range 50 {
+		many = append(many, fmt.Sprint("scan", n))
+		newest = append(newest, fmt.Sprint("scan", 49-n, ":2"))
+	}
+	g.store(t, many...)
+	g.exec(t, `UPDATE inbox_message SET ordering_key = 'pi_1' WHERE message_id LIKE 'scan%'`)
+	if !check(g, "key=m1", strings.Join(newest, " ")).MoreRelated {
+		t.Error("the lookup doesn't say that older related messages are missing")
+	}
+
+	g.exec(t, `UPDATE source SET provider = 'github', variant = '' WHERE name = 'shop'`) // its key spans a repository
+	check(g, "key=m1", "")
+}
+
 // TestExportAndErasureSelectTheTimeline has more rows than a page of the lookup, and of the export.
 func TestExportAndErasureSelectTheTimeline(t *testing.T) {
 	t.Parallel()

@@ -20,11 +20,10 @@ func (s *server) ListMessages(
 	ctx context.Context, request ListMessagesRequestObject,
 ) (ListMessagesResponseObject, error) {
 	p := request.Params
-	sel, err := s.selection(ctx, p)
+	sel, err := s.messageSelection(ctx, p, p.Status, p.Job)
 	if err != nil {
 		return nil, err
 	}
-	setStatuses(&sel.Filter, p.Status)
 	sel.OldestFirst = or(p.Order, NewestFirst) == OldestFirst
 	name := "messages" + sel.Expression + sel.Text
 	after, err := parseCursor(name, sel.Filter, p.Cursor)

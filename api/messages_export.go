@@ -30,20 +30,25 @@ func (f exportResponse) VisitExportMessagesResponse(w http.ResponseWriter) error
 func (s *server) ExportMessages(
 	ctx context.Context, request ExportMessagesRequestObject,
 ) (ExportMessagesResponseObject, error) {
-	sel, err := s.selection(ctx, request.Params)
+	p := request.Params
+	sel, err := s.messageSelection(ctx, p, p.Status, p.Job)
 	if err != nil {
 		return nil, err
 	}
-	setStatuses(&sel.Filter, request.Params.Status)
+	isCSV := or(p.Format, ExportJSONLines) == ExportCSV
+	if err := checkExportFields(p.Field, isCSV); err != nil {
+		return nil, err
+	}
 	return exportResponse(func(w http.ResponseWriter) error {
 		leave, err := s.streams.enter(ctx)
 		if err != nil {
 			return err
 		}
 		defer leave()
-		e := messageExport{server: s, sel: sel, w: w, signatures: make(map[int64]string)}
-		e.isCSV = or(request.Params.Format, ExportJSONLines) == ExportCSV
-		e.hasEndLine = !e.isCSV || or(request.Params.EndLine, false)
+		e := messageExport{
+			server: s, sel: sel, w: w, isCSV: isCSV, hasEndLine: !isCSV || or(p.EndLine, false), fields: p.Field,
+			signatures: make(map[int64]string), fieldReaders: make(map[int64]fieldReader),
+		}
 		if err = e.run(ctx); err == nil || !e.started {
 			return err
 		}
@@ -66,8 +71,12 @@ type messageExport struct {
 	w          http.ResponseWriter
 	isCSV      bool
 	hasEndLine bool
-	signatures map[int64]string // cache of signatureHeader
-	started    bool             // the response has begun, so it can't report an error
+	fields     []string // the templates of the columns that the caller has added
+	started    bool     // the response has begun, so it can't report an error
+
+	// These are caches, by source.
+	signatures   map[int64]string
+	fieldReaders map[int64]fieldReader
 
 	end struct {
 		Messages int       `json:"messages"`
@@ -118,16 +127,20 @@ func (e *messageExport) start() error {
 
 	header.Set("Content-Type", "text/csv; charset=utf-8")
 	header.Set("Content-Disposition", `attachment; filename="messages.csv"`)
-	return errors.Join(e.extendDeadline(), spreadsheet.WriteHeader(e.w, csvHeader()))
+	return errors.Join(e.extendDeadline(), spreadsheet.WriteHeader(e.w, csvHeader(e.fields)))
 }
 
 func (e *messageExport) writePage(ctx context.Context, messages []*inbox.MessageState) error {
+	write := e.writeDetail
 	if e.isCSV {
-		return e.writeRows(messages)
+		var err error
+		if write, err = e.rowWriter(ctx, messages); err != nil {
+			return err
+		}
 	}
 	for rest := messages; len(rest) > 0; {
 		n, _ := browse.Piece(rest)
-		if err := e.writePiece(ctx, rest[:n]); err != nil {
+		if err := e.writePiece(ctx, rest[:n], write); err != nil {
 			return err
 		}
 		rest = rest[n:]
@@ -135,17 +148,31 @@ func (e *messageExport) writePage(ctx context.Context, messages []*inbox.Message
 	return nil
 }
 
-func (e *messageExport) writeRows(messages []*inbox.MessageState) error {
-	for _, m := range messages {
+// messageWriter writes one message of an export.
+type messageWriter func(context.Context, *inbox.MessageState) error
+
+// rowWriter reads what the rows of a page have besides the list's columns, and returns their writer.
+func (e *messageExport) rowWriter(ctx context.Context, page []*inbox.MessageState) (messageWriter, error) {
+	read, cancel := context.WithTimeout(ctx, exportPageTimeout)
+	defer cancel()
+	firsts, err := e.cfg.Store.Firsts(read, page)
+	if err != nil {
+		return nil, err
+	}
+	if err := e.cfg.Store.AddLookupValues(read, page); err != nil {
+		return nil, err
+	}
+
+	return func(ctx context.Context, m *inbox.MessageState) error {
+		added, err := e.fieldCells(ctx, m)
+		if err != nil {
+			return err
+		}
 		if err := e.extendDeadline(); err != nil {
 			return err
 		}
-		if err := spreadsheet.WriteRow(e.w, csvCells(m, e.sel.HandlerID)); err != nil {
-			return err
-		}
-		e.end.Messages++
-	}
-	return nil
+		return spreadsheet.WriteRow(e.w, append(csvCells(m, e.sel.HandlerID, firsts), added...))
+	}, nil
 }
 
 // readPage also ends the export if the instance stops or the token is no longer valid.
@@ -176,26 +203,21 @@ func (e *messageExport) readPage(
 	return page, err
 }
 
-// writePiece reads the payloads of a few messages, writes them, and frees them.
-func (e *messageExport) writePiece(ctx context.Context, piece []*inbox.MessageState) error {
-	read, cancel := context.WithTimeout(ctx, exportPageTimeout)
-	defer cancel()
-	if err := e.cfg.Store.AddPayloads(read, piece); err != nil {
-		return err
+// writePiece reads the payloads of a few messages if the export needs them, writes the messages, and frees them.
+func (e *messageExport) writePiece(ctx context.Context, piece []*inbox.MessageState, write messageWriter) error {
+	needsPayloads := !e.isCSV || len(e.fields) > 0
+	if needsPayloads {
+		read, cancel := context.WithTimeout(ctx, exportPageTimeout)
+		defer cancel()
+		if err := e.cfg.Store.AddPayloads(read, piece); err != nil {
+			return err
+		}
 	}
 	for _, m := range piece {
-		if m.Body == nil && m.BodySize > 0 {
+		if needsPayloads && m.Body == nil && m.BodySize > 0 {
 			continue // retention has just removed it
 		}
-		signature, known := e.signatures[m.SourceID]
-		if !known {
-			var err error
-			if signature, err = e.signatureHeader(ctx, m.SourceID); err != nil {
-				return err
-			}
-			e.signatures[m.SourceID] = signature
-		}
-		if err := e.writeLine(showDetail(m, showHead(m, signature))); err != nil {
+		if err := write(ctx, m); err != nil {
 			return err
 		}
 		m.Headers = nil
@@ -203,6 +225,17 @@ func (e *messageExport) writePiece(ctx context.Context, piece []*inbox.MessageSt
 		e.end.Messages++
 	}
 	return nil
+}
+
+func (e *messageExport) writeDetail(ctx context.Context, m *inbox.MessageState) (err error) {
+	signature, known := e.signatures[m.SourceID]
+	if !known {
+		if signature, err = e.signatureHeader(ctx, m.SourceID); err != nil {
+			return err
+		}
+		e.signatures[m.SourceID] = signature
+	}
+	return e.writeLine(showDetail(m, showHead(m, signature)))
 }
 
 func (e *messageExport) writeLine(value any) error {

@@ -50,6 +50,18 @@ func (s *server) selection(ctx context.Context, in any) (sel selection, err erro
 	return sel, s.checkExpression(sel.Expression)
 }
 
+// messageSelection is selection for the list of messages and its export.
+func (s *server) messageSelection(ctx context.Context, in any, status *Statuses, job *string) (selection, error) {
+	sel, err := s.selection(ctx, in)
+	if err != nil {
+		return sel, err
+	}
+	setStatuses(&sel.Filter, status)
+	sel.AnyAttempt = sel.ResponseStatus != 0
+	sel.Job, err = s.jobFilter(ctx, job)
+	return sel, err
+}
+
 // messageNumbers reads a filter that names messages.
 func (s *server) messageNumbers(field string, numbers []string) (ids []int64, err error) {
 	if len(numbers) > maxSelected {

@@ -112,6 +112,10 @@ type MessageStore interface {
 	) (inbox.Page[inbox.DeliveryState], inbox.Searched, error)
 	// AddPayloads reads the headers and bodies of messages. A message that was deleted in the meantime gets none.
 	AddPayloads(ctx context.Context, messages []*inbox.MessageState) error
+	AddLookupValues(ctx context.Context, messages []*inbox.MessageState) error
+	Firsts(ctx context.Context, messages []*inbox.MessageState) (map[inbox.DeliveryID]browse.Firsts, error)
+	// Related returns the newest other messages with the source, tenant and ordering key of one of the given ones.
+	Related(ctx context.Context, to []*inbox.MessageState) (related []*inbox.MessageState, more bool, err error)
 	Delivery(ctx context.Context, id inbox.DeliveryID) (*inbox.DeliveryDetail, error)
 	// ParkedCauses groups a handler's parked deliveries by cause. Handler 0 selects all handlers.
 	ParkedCauses(ctx context.Context, within *inbox.Reach, handler int64) ([]inbox.ParkedCause, error)

@@ -61,6 +61,27 @@ func (c *Catalog) LookupKeys(src *inbox.Source) (func(*inbox.Message) []inbox.Lo
 // safe for concurrent use, and skips a key without a usable value. Each mistake in the keys is an *inbox.InvalidError;
 // the function then reads the other keys.
 func (c *Catalog) KeyReader(src *inbox.Source, wanted []string) (func(*inbox.Message) []inbox.LookupValue, error) {
+	return c.valueReader(src, wanted, func(values []inbox.LookupValue, key, text string) []inbox.LookupValue {
+		value := inbox.StoredKey(strings.TrimSpace(text))
+		if value == "" || slices.ContainsFunc(values, func(v inbox.LookupValue) bool { return v.Value == value }) {
+			return values
+		}
+		return append(values, inbox.LookupValue{Key: key, Value: value})
+	})
+}
+
+// FieldReader is like KeyReader, for values that are shown and not indexed. So it keeps long and equal values. It skips
+// the templates that the source doesn't allow.
+func (c *Catalog) FieldReader(src *inbox.Source, wanted []string) func(*inbox.Message) []inbox.LookupValue {
+	read, _ := c.valueReader(src, wanted, func(values []inbox.LookupValue, key, text string) []inbox.LookupValue {
+		return append(values, inbox.LookupValue{Key: key, Value: strings.ToValidUTF8(text, "\uFFFD")})
+	})
+	return read
+}
+
+func (c *Catalog) valueReader(
+	src *inbox.Source, wanted []string, add func(values []inbox.LookupValue, key, text string) []inbox.LookupValue,
+) (func(*inbox.Message) []inbox.LookupValue, error) {
 	// An outbox has no sheet, and the sheet of a stored source may be gone. Most places need none.
 	s, _, _ := c.configured(src)
 	var (
@@ -90,13 +111,18 @@ func (c *Catalog) KeyReader(src *inbox.Source, wanted []string) (func(*inbox.Mes
 		state.adoptScan(&b.wanted, m.Scan)
 		for i, read := range readers {
 			text, _ := read(state)
-			value := inbox.StoredKey(strings.TrimSpace(text))
-			if value != "" && !slices.ContainsFunc(values, func(v inbox.LookupValue) bool { return v.Value == value }) {
-				values = append(values, inbox.LookupValue{Key: keys[i], Value: value})
-			}
+			values = add(values, keys[i], text)
 		}
 		return values
 	}, errors.Join(errs...)
+}
+
+// CheckField returns an error unless the template is a valid lookup key for some source.
+func CheckField(key string) error {
+	// This sheet has every optional place.
+	s := spec{payload: payloadSpec{in: &place{}}, signature: signatureSpec{scheme: "app-store"}}
+	_, err := s.parseLookupKey(key)
+	return err
 }
 
 func (s *spec) parseLookupKey(key string) (template, error) {

@@ -74,7 +74,13 @@ func TestLookUpSeveralKeys(t *testing.T) {
 	send("orders/create", `{"id": 5903, "name": "EU 7"}`)
 	send("refunds/create", `{"id": 77, "order_id": 5901}`)
 
-	i.Expect(t, 0, "lookup 1001", "Other keys of these messages: 5901\n")
+	i.Expect(t, 0, "lookup 1001", "related by ordering key = 5901", "An action with --key leaves them out",
+		"Other keys of these messages: 5901, 77\n")
+	i.Expect(t, 0, "lookup 1001 --json", `"related"`, "refunds/create")
+	for _, action := range []string{"messages erase --dry-run", "messages replay --dry-run", "messages export"} {
+		i.Expect(t, 0, action+" --key 1001", "replace it with --messages 4\n")
+	}
+	i.Expect(t, 0, "messages export --format csv --key 5901 --field {json:order_id}", ",'5901\n", "Exported 2 messages")
 	timeline := regexp.MustCompile(`^RECEIVED .*
 \S+ +shop +orders/create +1 +\{json:name\} = #1001 .*
 \S+ +shop +orders/create +2 +\{json:name\} = EU 7, gift .*

@@ -29,6 +29,9 @@ type Filter struct {
 	// delivery.
 	ErrorClass     Class
 	ResponseStatus int
+	// AnyAttempt compares ResponseStatus with every response, also those before a replay. Jobs never set it, or a
+	// repeated replay would select what the first one has repaired.
+	AnyAttempt bool `json:"-"`
 
 	// LastClass and LastResponseStatus match the latest attempt of a FAILED or MANUAL_REQUIRED delivery. Use NoAnswer as
 	// the status to match attempts that got no response.
@@ -97,9 +100,9 @@ func (f *Filter) HasStatus(s Status) bool {
 const LeastFailed = 300
 
 // Wants reports whether a message matches the filter's status, handler and time of delivery. m must include all of its
-// deliveries.
+// deliveries, except those that Job and AnyAttempt exclude.
 func (f *Filter) Wants(m *MessageState) bool {
-	if f.HandlerID != 0 {
+	if f.HandlerID != 0 || f.Job != 0 || f.AnyAttempt {
 		return slices.ContainsFunc(m.Deliveries, f.WantsDelivery)
 	}
 	return (f.HasStatus(m.Status) || (m.Status == Done && m.Discarded && f.HasStatus(Discarded))) &&
@@ -118,7 +121,7 @@ func (f *Filter) deliveredInTime(d DeliveryState) bool {
 func (f *Filter) WantsDelivery(d DeliveryState) bool {
 	return (f.HandlerID == 0 || d.DeliveryID.Handler == f.HandlerID) && f.HasStatus(d.Status) &&
 		(f.anyDeliveryTime() || f.deliveredInTime(d)) &&
-		(f.ResponseStatus == 0 || f.ResponseStatus >= LeastFailed || d.ResponseStatus == f.ResponseStatus) &&
+		(f.ResponseStatus == 0 || f.ResponseStatus >= LeastFailed || f.AnyAttempt || d.ResponseStatus == f.ResponseStatus) &&
 		(f.LastClass == "" || d.LastClass == f.LastClass) &&
 		(f.LastResponseStatus == 0 || (d.LastClass != "" && d.LastResponseStatus == max(f.LastResponseStatus, 0)))
 }

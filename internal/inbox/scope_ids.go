@@ -25,11 +25,16 @@ func has(ids []int64, id int64) bool {
 	return ok
 }
 
-// Limit removes the deliveries to handlers that r doesn't allow, and recomputes the message's status from the
-// remaining deliveries. If it removes all of them, the status is DONE, because the caller has nothing left to do.
+// Limit keeps only the deliveries to handlers that r allows.
 func (m *MessageState) Limit(r *Reach) {
+	m.Keep(func(id DeliveryID) bool { return r.Handler(id.Handler) })
+}
+
+// Keep removes the deliveries that aren't wanted, and recomputes the message's status from the remaining deliveries.
+// If it removes all of them, the status is DONE, because the caller has nothing left to do.
+func (m *MessageState) Keep(wanted func(DeliveryID) bool) {
 	all := len(m.Deliveries)
-	m.Deliveries = slices.DeleteFunc(m.Deliveries, func(d DeliveryState) bool { return !r.Handler(d.DeliveryID.Handler) })
+	m.Deliveries = slices.DeleteFunc(m.Deliveries, func(d DeliveryState) bool { return !wanted(d.DeliveryID) })
 	if len(m.Deliveries) == all {
 		return
 	}

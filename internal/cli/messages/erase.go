@@ -63,6 +63,7 @@ func (cmd *messagesErase) Run(ctx context.Context, c *cli.IO, api *client.Client
 	if cmd.Expression != nil && cmd.Text == nil {
 		fmt.Fprintln(c.Err, "note: the quarantine may have other requests of the customer. To erase those too, use --text.")
 	}
+	noteRelated(ctx, c, api, cmd.Key)
 
 	var selection *string // what the operator has confirmed
 	if cmd.DryRun || (c.Keyboard != nil && !cmd.Yes && !cmd.JSON) {

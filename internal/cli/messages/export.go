@@ -21,17 +21,22 @@ import (
 type messagesExport struct {
 	cli.RemoteFlags
 	messageFilter
+	historyFilter
 	Format client.ExportMessagesParamsFormat `enum:"jsonl,csv" default:"jsonl" help:"Print JSON Lines with headers and bodies (jsonl), or the rows of the list for a spreadsheet (csv)."`
+	Field  []string                          `sep:"none" placeholder:"TEMPLATE" help:"Add a column to the CSV, by a template such as '{json:data.object.amount}'. Repeat the flag for further columns."`
 }
 
 // Run prints only whole messages. It omits the API's last line, because the exit status tells the same.
 func (cmd *messagesExport) Run(ctx context.Context, c *cli.IO, api *client.Client) error {
-	params := filters.To[client.ExportMessagesParams](cmd.Common)
+	params := filters.To[client.ExportMessagesParams](cmd)
 	params.Status = cmd.Status
+	params.Job = cmd.Job
+	params.Field = cmd.Field
 	if cmd.Format == client.ExportCSV {
 		params.Format = &cmd.Format
 		params.EndLine = new(true)
 	}
+	noteRelated(ctx, c, api, cmd.Key)
 	response, err := api.ExportMessages(ctx, &params)
 	if err != nil || response.StatusCode != http.StatusOK {
 		_, err = client.Read[struct{}](response, err)

@@ -1,6 +1,7 @@
 package messages
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -30,17 +31,47 @@ func (cmd *LookupCommand) Validate() error {
 	return nil
 }
 
-// Run prints the messages that have one of the keys.
-func (cmd *LookupCommand) Run(ctx context.Context, c *cli.IO, api *client.Client) (err error) {
-	params := &client.LookUpParams{Key: cmd.Keys[0]}
-	if others := cmd.Keys[1:]; len(others) > 0 {
+// lookupResult is the JSON output of a lookup.
+type lookupResult struct {
+	cli.List[client.Found]
+	Related     []client.Found `json:"related,omitempty"`
+	MoreRelated bool           `json:"more_related,omitempty"`
+}
+
+// addRelated adds the related messages of a page, except those that an earlier page had.
+func (r *lookupResult) addRelated(page client.FoundList) {
+	r.Related = append(r.Related, page.Related...)
+	slices.SortFunc(r.Related, newestFirst)
+	r.Related = slices.CompactFunc(r.Related, func(a, b client.Found) bool { return a.Message.ID == b.Message.ID })
+	r.MoreRelated = r.MoreRelated || page.MoreRelated
+}
+
+func newestFirst(a, b client.Found) int {
+	_, x := messageReference(a.Message.ID)
+	_, y := messageReference(b.Message.ID)
+	return cmp.Compare(y, x)
+}
+
+func lookupParams(keys []string) *client.LookUpParams {
+	params := &client.LookUpParams{Key: keys[0]}
+	if others := keys[1:]; len(others) > 0 {
 		params.OtherKey = &others
 	}
-	var latest client.FoundList
-	found, err := cli.Collect(c, cmd.PageFlags, func(cursor *string, limit int) ([]client.Found, *string, error) {
+	return params
+}
+
+// Run prints the messages that have one of the keys, and the related ones.
+func (cmd *LookupCommand) Run(ctx context.Context, c *cli.IO, api *client.Client) (err error) {
+	params := lookupParams(cmd.Keys)
+	var (
+		latest client.FoundList
+		found  lookupResult
+	)
+	found.List, err = cli.Collect(c, cmd.PageFlags, func(cursor *string, limit int) ([]client.Found, *string, error) {
 		params.Cursor = cursor
 		params.Limit = &limit
 		latest, err = client.Read[client.FoundList](api.LookUp(ctx, params))
+		found.addRelated(latest)
 		return latest.Items, latest.Next, err
 	})
 	if err != nil {
@@ -54,9 +85,11 @@ func (cmd *LookupCommand) Run(ctx context.Context, c *cli.IO, api *client.Client
 		return err
 	}
 
+	all := slices.Concat(found.Items, found.Related)
+	timeline := slices.SortedFunc(slices.Values(all), newestFirst)
 	return cmd.Show(c, found, func(w io.Writer) {
-		if len(found.Items) > 0 {
-			lookupTimeline(w, cli.StatusesFor(c.Out), found.Items)
+		if len(timeline) > 0 {
+			lookupTimeline(w, cli.StatusesFor(c.Out), timeline)
 		}
 		for _, key := range unknown {
 			fmt.Fprintf(w, "No message has %s as a key or as the provider's ID.\n", cli.Untrusted(key))
@@ -65,10 +98,16 @@ func (cmd *LookupCommand) Run(ctx context.Context, c *cli.IO, api *client.Client
 		if latest.Next != nil {
 			fmt.Fprintln(w, "These are the newest matches. Add --all for the older ones.")
 		}
-		writeRetryHint(w, found.Items)
-		writeOtherKeys(w, found.Items)
+		if found.MoreRelated {
+			fmt.Fprintln(w, "These are the newest related messages. Add their ordering key and --all for the older ones.")
+		}
+		if len(found.Related) > 0 {
+			fmt.Fprintln(w, "Related messages only share a match's ordering key. An action with --key leaves them out.")
+		}
+		writeRetryHint(w, timeline)
+		writeOtherKeys(w, all)
 		for _, key := range cmd.Keys {
-			writeNumbered(ctx, w, api, key, found.Items)
+			writeNumbered(ctx, w, api, key, all)
 		}
 		text := slices.Concat(unknown, cmd.Keys)[0]
 		fmt.Fprintln(w, "To search bodies and headers: inboxd messages list", shell.Flag("--text", text))
@@ -76,6 +115,29 @@ func (cmd *LookupCommand) Run(ctx context.Context, c *cli.IO, api *client.Client
 			fmt.Fprintln(w, "To make a field a key: inboxd sources change SOURCE --lookup-key '{json:PATH}'")
 		}
 	})
+}
+
+// noteRelated says if a lookup of an action's keys shows more than the action covers. An error only costs the note.
+func noteRelated(ctx context.Context, c *cli.IO, api *client.Client, keys []string) {
+	if len(keys) == 0 {
+		return
+	}
+	params := lookupParams(keys)
+	params.Limit = new(cli.MaxPage)
+	page, err := client.Read[client.FoundList](api.LookUp(ctx, params))
+	if err != nil || len(page.Related) == 0 {
+		return
+	}
+
+	var numbers []string
+	for _, f := range slices.Backward(page.Related) {
+		numbers = append(numbers, f.Message.ID)
+	}
+	fmt.Fprintln(c.Err, "note: --key leaves out the related messages that inboxd lookup shows. To select them, "+
+		"replace it with --messages", strings.Join(numbers, ","))
+	if page.MoreRelated {
+		fmt.Fprintln(c.Err, "Those are only the newest related messages.")
+	}
 }
 
 // unknownKeys returns the keys that no message has. The timeline can't tell, because it shows one match per message.
@@ -131,7 +193,7 @@ func writeRetryHint(w io.Writer, found []client.Found) {
 // matchWords names the places of a match whose names in the API aren't words.
 var matchWords = map[string]string{
 	"lookup_key": "lookup key", "biz_key": "business key", "ordering_key": "ordering key", "message_id": "provider's ID",
-	"webhook_id": "webhook-id",
+	"webhook_id": "webhook-id", "related": "related by ordering key",
 }
 
 // matchText says why a message was found. m is nil if no part of it has matched by itself.

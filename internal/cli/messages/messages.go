@@ -32,6 +32,7 @@ type messagesList struct {
 	cli.RemoteFlags
 	cli.PageFlags
 	messageFilter
+	historyFilter
 	Failed bool `help:"List only failed and parked messages, as --status failed,parked does."`
 
 	Order *client.ListMessagesParamsOrder `enum:"desc,asc" help:"List the newest (desc) or the oldest (asc) first."`
@@ -50,8 +51,9 @@ func (cmd *messagesList) Run(ctx context.Context, c *cli.IO, api *client.Client)
 		cmd.Status = new(client.StatusFAILED + "," + client.StatusMANUALREQUIRED)
 	}
 	var searched *client.Searched
-	params := filters.To[client.ListMessagesParams](cmd.Common)
+	params := filters.To[client.ListMessagesParams](cmd)
 	params.Status = cmd.Status
+	params.Job = cmd.Job
 	found, err := cli.Collect(c, cmd.PageFlags, func(cursor *string, limit int) ([]client.Message, *string, error) {
 		params.Cursor = cursor
 		params.Limit = &limit
@@ -72,7 +74,9 @@ func (cmd *messagesList) Run(ctx context.Context, c *cli.IO, api *client.Client)
 	}
 	writeSearched(c.Err, searched)
 	if s := cmd.statuses(); slices.Contains(s, client.StatusFAILED) && !slices.Contains(s, client.StatusMANUALREQUIRED) {
-		hintParked(ctx, c, api, filters.To[client.ListDeliveriesParams](cmd.Common), "failed,parked")
+		parked := filters.To[client.ListDeliveriesParams](cmd)
+		parked.Job = cmd.Job
+		hintParked(ctx, c, api, parked, "failed,parked")
 	}
 	return nil
 }

@@ -16,6 +16,12 @@ type messageFilter struct {
 	Status *client.Status `placeholder:"S" help:"Filter by status. Separate several with commas, such as failed,parked."`
 }
 
+// historyFilter selects messages by what has happened to them, which a later retry or replay doesn't change.
+type historyFilter struct {
+	Job            *string `placeholder:"N" help:"Select the messages that the job with this number has acted on."`
+	ResponseStatus *int    `placeholder:"N" help:"Select the messages that a handler has ever answered with this HTTP status code."`
+}
+
 // statuses returns the statuses as a request's body has them.
 func (f *messageFilter) statuses() (list []client.Status) {
 	if f.Status != nil {

@@ -22,7 +22,7 @@ var flagTopics = []struct {
 	{"Paging", "", []string{"messages list", "jobs list"}},
 	{"Audit log", "", []string{"sources test", "parked done"}},
 	{"Waiting", "", []string{"jobs get", "handlers resume"}},
-	{"Message filters", "", []string{"messages list", "messages export"}},
+	{"Message filters", "", []string{"messages list", "messages erase"}},
 	{"Failure filters", "", []string{"deliveries list", "parked list"}},
 	{"Bulk actions", "", []string{"messages retry", "messages discard", "parked done", "parked discard"}},
 	{"Source settings", createDefaults, []string{"sources create", "sources change"}},

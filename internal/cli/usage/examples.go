@@ -104,7 +104,10 @@ var examples = map[string][]string{
 	"messages retry":   {"inboxd messages retry --source shop --text ada@example.com --dry-run"},
 	"messages replay":  {"inboxd messages replay --handler books --delivered-from 2h --dry-run"},
 	"messages discard": {"inboxd messages discard --type 'customer.*' --to-handler books --dry-run"},
-	"messages export":  {"inboxd messages export --source shop --from 24h", "inboxd messages export --format csv"},
+	"messages export": {
+		"inboxd messages export --source shop --from 24h",
+		"inboxd messages export --format csv --job 12 --field '{json:data.object.amount}'",
+	},
 	"messages erase": {
 		"inboxd messages erase evt_123 --reason 'ticket 4711'",
 		"inboxd messages erase --text ada@example.com --dry-run",

@@ -37,6 +37,30 @@ func TestPageOfParkedDoesNotReadAPageOfEachHandler(t *testing.T) {
 	}
 }
 
+// TestRelatedReadsOnlyItsKey: nearly all messages have one other key, so the statistics expect any key to be common.
+func TestRelatedReadsOnlyItsKey(t *testing.T) {
+	t.Parallel()
+	f := storetest.NewAlone(t)
+	f.StoreMessages(t, f.SourceID, 5000, 0)
+	f.Exec(t, `UPDATE inbox_message
+SET ordering_key = CASE WHEN id < (SELECT min(id) + 3 FROM inbox_message) THEN 'rare' ELSE 'common' END`)
+	f.Exec(t, `ANALYZE inbox_message`)
+
+	for key, want := range map[string]int{"rare": 3, "common": 50} {
+		match := &inbox.MessageState{Message: inbox.Message{SourceID: f.SourceID, OrderingKey: key}}
+		cost := f.CostOf(t, func(pool pg.Pool) error {
+			related, _, err := browse.NewDB(pool).Related(t.Context(), []*inbox.MessageState{match})
+			if len(related) != want {
+				t.Errorf("the key %s has %d related messages, want %d", key, len(related), want)
+			}
+			return err
+		})
+		if cost.Rows > 1000 {
+			t.Errorf("the key %s has cost %+v, want at most 1000 rows", key, cost)
+		}
+	}
+}
+
 // TestParkedAreListedInOrder: the handlers' shares differ widely, and many messages are parked at several of them.
 func TestParkedAreListedInOrder(t *testing.T) {
 	t.Parallel()

@@ -106,13 +106,13 @@ func (db *DB) lookUp(
 	}
 	messages, next, _, err = db.stepKey(ctx, walkArgs{before: before, step: limit}, keys)
 	if err == nil && len(messages) > 0 {
-		err = errors.Join(addDeliveries(ctx, db.pool, messages), db.addLookupValues(ctx, messages))
+		err = errors.Join(addDeliveries(ctx, db.pool, messages), db.AddLookupValues(ctx, messages))
 	}
 	return messages, next, err
 }
 
 // stepKey is like step, for the messages that have one of the keys. A lookup and the filter by key share it, so an
-// action covers what the lookup shows.
+// action covers the lookup's matches.
 func (db *DB) stepKey(
 	ctx context.Context, w walkArgs, keys []string,
 ) (messages []*inbox.MessageState, rest int64, looked int, err error) {
@@ -155,7 +155,8 @@ func (db *DB) stepKey(
 
 const readLookupValues = `SELECT id, lookup_key, value FROM lookup_value WHERE id = ANY (@ids) ORDER BY id, lookup_key`
 
-func (db *DB) addLookupValues(ctx context.Context, messages []*inbox.MessageState) error {
+// AddLookupValues sets the LookupValues of messages.
+func (db *DB) AddLookupValues(ctx context.Context, messages []*inbox.MessageState) error {
 	ids := pg.Column(messages, func(m **inbox.MessageState) int64 { return (*m).ID })
 	rows, _ := db.pool.Query(ctx, readLookupValues, pg.Planned, pgx.StrictNamedArgs{"ids": ids})
 	var (
@@ -167,5 +168,5 @@ func (db *DB) addLookupValues(ctx context.Context, messages []*inbox.MessageStat
 		m.LookupValues = append(m.LookupValues, value)
 		return nil
 	})
-	return err
+	return pg.MapError(err)
 }

@@ -162,25 +162,27 @@ FROM (
 ) AS d
 ORDER BY d.id DESC, d.handler_id DESC, d.finished_at DESC NULLS FIRST`
 
+// ledgerRange returns the arguments that select the attempts or outcomes of one or more messages.
+func ledgerRange(messages []*inbox.MessageState) pgx.StrictNamedArgs {
+	var s pg.IDSpan
+	for _, m := range messages {
+		s.Add(m.ID, m.ReceivedAt)
+	}
+	return pgx.StrictNamedArgs{
+		"ids": s.IDs, "lowest": slices.Min(s.IDs), "highest": slices.Max(s.IDs), "since": s.First.Add(-pg.LedgerSlack),
+	}
+}
+
 // addDeliveries sets each message's status and its deliveries, in descending order of handler id.
 func addDeliveries(ctx context.Context, conn pg.Conn, messages []*inbox.MessageState) error {
 	if len(messages) == 0 {
 		return nil
 	}
-	ids := make([]int64, len(messages))
 	byID := make(map[int64]*inbox.MessageState, len(messages))
-	since := messages[0].ReceivedAt
-	for i, m := range messages {
-		ids[i] = m.ID
+	for _, m := range messages {
 		byID[m.ID] = m
-		if m.ReceivedAt.Before(since) {
-			since = m.ReceivedAt
-		}
 	}
-	args := pgx.StrictNamedArgs{
-		"ids": ids, "lowest": slices.Min(ids), "highest": slices.Max(ids), "since": since.Add(-pg.LedgerSlack),
-	}
-	rows, _ := conn.Query(ctx, readDeliveries, pg.Planned, args)
+	rows, _ := conn.Query(ctx, readDeliveries, pg.Planned, ledgerRange(messages))
 	deliveries, err := pgx.CollectRows(rows, scanDelivery)
 	if err != nil {
 		return err

@@ -179,6 +179,9 @@ func allCandidatesMatch(f inbox.Filter, keyed bool) bool {
 // complete adds the deliveries that the caller may see to the messages. It omits deliveries that don't match the
 // filter's job or its conditions on failed attempts.
 func (db *DB) complete(ctx context.Context, f inbox.Filter, messages []*inbox.MessageState) error {
+	if len(messages) == 0 {
+		return nil
+	}
 	if err := addDeliveries(ctx, db.pool, messages); err != nil {
 		return err
 	}
@@ -190,7 +193,7 @@ func (db *DB) complete(ctx context.Context, f inbox.Filter, messages []*inbox.Me
 			return err
 		}
 	}
-	if failedOnly(f) {
+	if failedOnly(f) || f.AnyAttempt {
 		return db.keepFailed(ctx, f, messages)
 	}
 	return nil

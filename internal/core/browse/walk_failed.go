@@ -2,7 +2,6 @@ package browse
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -21,7 +20,7 @@ func failedOnly(f inbox.Filter) bool {
 func failedMatch(f inbox.Filter, args pgx.StrictNamedArgs) pgx.StrictNamedArgs {
 	args["class"] = string(f.ErrorClass)
 	args["response_status"] = 0
-	if f.ResponseStatus >= inbox.LeastFailed {
+	if f.ResponseStatus >= inbox.LeastFailed || f.AnyAttempt {
 		args["response_status"] = f.ResponseStatus
 	}
 	return args
@@ -83,34 +82,19 @@ func (db *DB) stepByLaterEvent(
 	return messages, rest, looked, err
 }
 
+// readFailed also reads the attempts that finished a delivery, if @any is set. readDeliveries explains the range.
 const readFailed = `
-SELECT DISTINCT id, handler_id FROM attempt
-WHERE id = ANY (@ids) AND finished_at >= @since
-  AND (@class::text = '' OR class = @class) AND (@response_status::int = 0 OR response_status = @response_status)`
+SELECT id, handler_id FROM attempt
+WHERE id = ANY (@ids) AND id BETWEEN @lowest AND @highest AND finished_at >= @since
+  AND (@class::text = '' OR class = @class) AND (@response_status::int = 0 OR response_status = @response_status)
+UNION
+SELECT id, handler_id FROM outcome
+WHERE @any AND id = ANY (@ids) AND id BETWEEN @lowest AND @highest AND finished_at >= @since
+  AND response_status = @response_status`
 
-// keepFailed removes the deliveries that have no failed attempt that matches the filter.
+// keepFailed removes the deliveries that have no attempt that matches the filter.
 func (db *DB) keepFailed(ctx context.Context, f inbox.Filter, messages []*inbox.MessageState) error {
-	if len(messages) == 0 {
-		return nil
-	}
-	var ids []int64
-	since := messages[0].ReceivedAt
-	for _, m := range messages {
-		ids = append(ids, m.ID)
-		if m.ReceivedAt.Before(since) {
-			since = m.ReceivedAt
-		}
-	}
-	args := failedMatch(f, pgx.StrictNamedArgs{"ids": ids, "since": since.Add(-pg.LedgerSlack)})
-	rows, _ := db.pool.Query(ctx, readFailed, pg.Planned, args)
-	failed, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
-	if err != nil {
-		return err
-	}
-	for _, m := range messages {
-		m.Deliveries = slices.DeleteFunc(m.Deliveries, func(d inbox.DeliveryState) bool {
-			return !slices.Contains(failed, d.DeliveryID)
-		})
-	}
-	return nil
+	args := failedMatch(f, ledgerRange(messages))
+	args["any"] = f.AnyAttempt && !failedOnly(f)
+	return db.keepDeliveries(ctx, messages, readFailed, args)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // walkChosen scans the deliveries that a job has changed or skipped, by message id. readChosen reads them for given
-// messages.
+// messages. Without their range, it would scan all deliveries of the job for each page.
 const (
 	walkChosen = `
 SELECT id, max(at),
@@ -28,9 +28,11 @@ GROUP BY id
 ORDER BY id DESC`
 
 	readChosen = `
-SELECT id, handler_id FROM job_delivery WHERE job_id = @job AND NOT @skipped AND id = ANY (@ids)
+SELECT id, handler_id FROM job_delivery
+WHERE job_id = @job AND NOT @skipped AND id = ANY (@ids) AND id BETWEEN @lowest AND @highest
 UNION ALL
-SELECT id, handler_id FROM job_skipped WHERE job_id = @job AND @skipped AND id = ANY (@ids)`
+SELECT id, handler_id FROM job_skipped
+WHERE job_id = @job AND @skipped AND id = ANY (@ids) AND id BETWEEN @lowest AND @highest`
 )
 
 // stepChosen is like step, for messages with deliveries that the filter's job has changed or skipped.
@@ -47,16 +49,22 @@ func (db *DB) stepChosen(
 // keepChosen removes the deliveries that the filter's job has not changed or, with f.Skipped, has not skipped.
 func (db *DB) keepChosen(ctx context.Context, f inbox.Filter, messages []*inbox.MessageState) error {
 	ids := pg.Column(messages, func(m **inbox.MessageState) int64 { return (*m).ID })
-	args := pgx.StrictNamedArgs{"job": f.Job, "skipped": f.Skipped, "ids": ids}
-	rows, _ := db.pool.Query(ctx, readChosen, pg.Planned, args)
-	chosen, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
+	return db.keepDeliveries(ctx, messages, readChosen, pgx.StrictNamedArgs{
+		"job": f.Job, "skipped": f.Skipped, "ids": ids, "lowest": slices.Min(ids), "highest": slices.Max(ids),
+	})
+}
+
+// keepDeliveries removes the deliveries that a statement doesn't return.
+func (db *DB) keepDeliveries(
+	ctx context.Context, messages []*inbox.MessageState, statement string, args pgx.StrictNamedArgs,
+) error {
+	rows, _ := db.pool.Query(ctx, statement, pg.Planned, args)
+	kept, err := pgx.CollectRows(rows, pgx.RowToStructByPos[inbox.DeliveryID])
 	if err != nil {
 		return err
 	}
 	for _, m := range messages {
-		m.Deliveries = slices.DeleteFunc(m.Deliveries, func(d inbox.DeliveryState) bool {
-			return !slices.Contains(chosen, d.DeliveryID)
-		})
+		m.Keep(func(id inbox.DeliveryID) bool { return slices.Contains(kept, id) })
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ type Common struct {
 	MessageID     *string    `api:"message_id" personal:"" placeholder:"ID" help:"Filter by the ID that the provider gave the message."`
 	BizKey        *string    `api:"biz_key" key:"" personal:"" placeholder:"KEY" help:"Filter by business key, which identifies the business event that a message reports."`
 	OrderingKey   *string    `api:"ordering_key" key:"" personal:"" placeholder:"KEY" help:"Filter by ordering key, which identifies the object that a message is about, such as an order."`
-	Key           []string   `api:"key" personal:"" sep:"none" placeholder:"VALUE" help:"Select the messages that inboxd lookup finds for this value, such as an order number. Repeat the flag for further values."`
+	Key           []string   `api:"key" personal:"" sep:"none" placeholder:"VALUE" help:"Select the messages that inboxd lookup finds for this value, such as an order number, but not the related ones. Repeat the flag for further values."`
 	Tenant        *string    `api:"tenant" key:"" placeholder:"TENANT" help:"Filter by tenant, which is the value of the source's tenant key."`
 	From          *time.Time `api:"from" placeholder:"TIME" help:"Select only what was received at or after this time."`
 	To            *time.Time `api:"to" placeholder:"TIME" help:"Select only what was received before this time."`

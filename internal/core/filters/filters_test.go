@@ -47,8 +47,8 @@ func TestOpenAPIHasTheTable(t *testing.T) {
 		takes any
 		own   string // what the operation reads itself
 	}{
-		{"/messages", filters.Common{}, "status order cursor limit"},
-		{"/export/messages", filters.Common{}, "status format end_line"},
+		{"/messages", filters.Common{}, "status job response_status order cursor limit"},
+		{"/export/messages", filters.Common{}, "status job response_status format end_line field"},
 		{"/deliveries", filters.Set{}, "status job skipped cursor limit"},
 		{"JobFilter", filters.Set{}, "status message_status failed waiting missed out_of_order all"},
 		{"ErasureFilter", filters.Common{}, "status"},

@@ -75,3 +75,9 @@ func (p *meteredPool) QueryRow(ctx context.Context, sql string, args ...any) pgx
 	p.statements++
 	return p.tx.QueryRow(ctx, sql, args...)
 }
+
+// SendBatch counts as one statement.
+func (p *meteredPool) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResults {
+	p.statements++
+	return p.tx.SendBatch(ctx, batch)
+}
