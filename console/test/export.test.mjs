@@ -59,4 +59,13 @@ test('the CSV has the rows and statuses that the list shows', async t => {
     )
   }
   await lookAround(page, 'export-csv')
+
+  const filter = { handler: 'books', status: 'DONE', message_type: 'invoice.paid' }
+  const job = await inboxd.call('POST', '/jobs', { action: 'replay', filter })
+  await page.goto('/console/jobs/' + job.id)
+  await page.getByLabel('Add fields').fill('{json:type}, {json:id}')
+  const link = page.getByRole('link', { name: 'Export CSV' })
+  const [saved] = await Promise.all([page.waitForEvent('download'), link.click()])
+  assert.match(readFileSync(await saved.path(), 'utf8'), /^.*\n.*Z,invoice\.paid,evt_3\n$/)
+  await lookAround(page, 'export-job')
 })

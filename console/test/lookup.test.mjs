@@ -95,16 +95,27 @@ test('other keys add their messages to the timeline', async t => {
     await page.getByText(`${types.length} messages from`).waitFor()
     assert.deepEqual(await page.locator('td.main a').allTextContents(), types)
   }
-  await shows('orders/create', 'order_placed')
+  const all = ['orders/create', 'order_placed', 'refunds/create', 'completed']
+  await shows(...all)
+  await page.getByText('Related by ordering key: 5901').waitFor()
+  await page.getByText('All 2 matches').waitFor()
+  assert.equal(await page.locator('tbody input:disabled').count(), 2, 'a related row can be selected')
+  await lookAround(page, 'lookup-related')
+  for (const action of ['Erase…', 'Replay…']) {
+    await page.getByRole('button', { name: action }).click()
+    await page.getByRole('dialog').getByText('leave out the 2 related messages').waitFor()
+    await page.getByRole('button', { name: 'Cancel' }).click()
+  }
+
   await page.locator('.lookup').getByRole('link', { name: '5901' }).click()
-  await shows('orders/create', 'order_placed', 'refunds/create')
+  await page.getByText('All 3 matches').waitFor()
   await page.getByRole('link', { name: 'Add these 2' }).click()
-  await shows('orders/create', 'order_placed', 'refunds/create', 'completed')
+  await page.getByText('All 4 matches').waitFor()
   await page.reload()
-  await shows('orders/create', 'order_placed', 'refunds/create', 'completed')
+  await shows(...all)
   await lookAround(page, 'lookup-several')
   await page.getByRole('link', { name: 'Remove the key PP 7,7' }).click()
-  await shows('orders/create', 'order_placed', 'refunds/create')
+  await page.getByText('All 3 matches').waitFor()
 
   // A new search starts with one key.
   await page.getByRole('searchbox').fill('1002')

@@ -10,6 +10,7 @@ import { Fact } from '../lib/table'
 import { Time } from '../lib/time'
 import { DeliveriesTable } from '../messages/deliveries-table'
 import { given } from '../messages/filter-table'
+import { exportLink } from '../messages/selection'
 import type { Me } from '../signin'
 import { counts, Problems, Verdict } from './outcome'
 import { CancelJob, useJob } from './progress'
@@ -79,11 +80,33 @@ export function JobPage({ id, me }: { id: string; me: Me }): JSX.Element {
           </dl>
           <Problems job={j} />
           <Command text={commandOf(j)} />
+          {j.moved === 0 ? null : <JobExport job={j} />}
           <JobDeliveries job={j} skipped={false} />
           {j.skipped === 0 ? null : <JobDeliveries job={j} skipped />}
         </>
       )}
     </>
+  )
+}
+
+// JobExport saves the job's messages for a spreadsheet, with a column for each template that the user has typed.
+function JobExport({ job }: { job: Job }): JSX.Element {
+  const [text, setText] = useState('')
+  const field = text.trim().split(/(?<=\})[\s,]+/)
+  return (
+    <div class="selection job-export" role="group" aria-label="Export">
+      <label class="choice">
+        <span>Add fields</span>
+        <input
+          placeholder="{json:data.object.amount} {json:data.object.currency}"
+          autocomplete="off"
+          onInput={e => setText(e.currentTarget.value)}
+        />
+      </label>
+      <a class="button" href={exportLink({ job: job.id, field }, 'csv')} download>
+        Export CSV
+      </a>
+    </div>
   )
 }
 

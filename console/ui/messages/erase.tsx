@@ -82,7 +82,12 @@ async function dryRun(target: Target, discard: boolean, signal: AbortSignal): Pr
 const contentFilters = ['text', 'key', 'message_id', 'biz_key', 'ordering_key', 'tenant']
 
 // EraseDialog shows a dry run first. It calls done after it has erased one message; a job opens the list of erasures.
-export function EraseDialog(p: { target: Target; close: () => void; done?: () => void }): JSX.Element {
+export function EraseDialog(p: {
+  target: Target
+  close: () => void
+  done?: () => void
+  note?: JSX.Element
+}): JSX.Element {
   const { target } = p
   const [discard, setDiscard] = useState(false)
   const [reason, setReason] = useState('')
@@ -143,6 +148,7 @@ export function EraseDialog(p: { target: Target; close: () => void; done?: () =>
               : ` ${count(plan.unsearched)} more couldn’t be searched completely, and stay.`}
           </p>
           <Spared of={plan.spared} />
+          {p.note}
           {!one && contentFilters.some(name => target[name] !== undefined) ? null : (
             <p>The quarantine may have other requests of the customer. To erase those too, search for a text or key.</p>
           )}

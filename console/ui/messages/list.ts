@@ -9,6 +9,7 @@ type Message = Schemas['Message']
 // Lookup is what a lookup finds besides its messages.
 interface Lookup {
   values?: string[] // the other keys of the messages
+  moreRelated?: boolean | undefined // older related messages may be missing
   numbered?: Message | undefined // has the key as its number, which rarely means that it is about that order
   indexing?: string[] | undefined // the sources whose stored messages aren't all indexed yet
 }
@@ -50,9 +51,16 @@ export const neighbours = (id: string): { newer: string | undefined; older: stri
   return n < 0 ? undefined : { newer: ids[n - 1], older: ids[n + 1] }
 }
 
+// isRelated is true of a row that only shares a match's ordering key. No action on the list covers it.
+export const isRelated = (row: Message): boolean => row.match?.in === 'related'
+
 // updated returns a row with its message's current state. The excerpt of a search is part of the erased text.
 const updated = (row: Message, now: Message | undefined): Message =>
-  now === undefined ? row : { ...now, match: now.erased_at === undefined ? row.match : undefined }
+  now === undefined ? row : { ...now, match: now.erased_at === undefined || isRelated(row) ? row.match : undefined }
+
+// newestFirst sorts the rows of a timeline. Two pages can have the same related message.
+const newestFirst = (rows: Message[]): Message[] =>
+  [...new Map(rows.map(m => [m.id, m])).values()].sort((a, b) => b.id.localeCompare(a.id, 'en', { numeric: true }))
 
 const retryAfter = 3000 // milliseconds
 
@@ -60,13 +68,11 @@ type Page = Schemas['MessageList'] & Lookup
 
 // lookUp finds the messages that have key or one of the others. It also tries key as a message's number.
 async function lookUp(key: string, others: string[], cursor: string | undefined, signal: AbortSignal): Promise<Page> {
-  const {
-    items: found,
-    next,
-    indexing
-  } = await call('get', '/lookup', { query: { key, other_key: others, cursor, limit: pageSize }, signal })
+  const answer = await call('get', '/lookup', { query: { key, other_key: others, cursor, limit: pageSize }, signal })
+  const { next, indexing, more_related: moreRelated } = answer
+  const found = [...answer.items, ...(answer.related ?? [])]
   const items = found.map(f => f.message)
-  const page = { items, next, indexing, values: found.flatMap(f => f.other_keys ?? []) }
+  const page = { items, next, indexing, moreRelated, values: found.flatMap(f => f.other_keys ?? []) }
   const head =
     cursor === undefined && /^[1-9]\d{0,17}$/.test(key)
       ? await call('get', '/messages/{id}/head', { path: { id: key }, signal }).catch((e: unknown) => {
@@ -100,13 +106,15 @@ export function useMessageList(
               query: { ...filter, ...(by && { [by]: text }), cursor, limit: pageSize } as never,
               signal
             })
+      const items = [...found.items, ...page.items]
       found = {
         key,
         pages: found.pages + 1,
-        items: [...found.items, ...page.items],
+        items: by === 'key' ? newestFirst(items) : items,
         next: page.next,
         stopped: page.next !== undefined && page.items.length < pageSize,
         values: [...(found.values ?? []), ...(page.values ?? [])],
+        moreRelated: found.moreRelated || page.moreRelated,
         numbered: found.numbered ?? page.numbered,
         indexing: page.indexing,
         searched: found.searched + (page.searched?.messages ?? 0),

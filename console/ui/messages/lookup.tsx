@@ -3,14 +3,15 @@ import { Fragment, type JSX } from 'view'
 import type { Schemas } from '../api'
 import { count } from '../lib/format'
 import { link } from '../lib/router'
-import type { List } from './list'
+import { isRelated, type List } from './list'
 
 const keyNames: Record<string, string> = {
   lookup_key: 'Lookup key',
   biz_key: 'Business key',
   ordering_key: 'Ordering key',
   message_id: 'Provider’s id',
-  webhook_id: 'webhook-id'
+  webhook_id: 'webhook-id',
+  related: 'Related by ordering key'
 }
 
 // Matched says why a message was found, and shows the matching text.
@@ -48,13 +49,26 @@ const TimelineKeys = ({ keys }: { keys: string[] }): JSX.Element => (
   </>
 )
 
+// RelatedNote says that a timeline shows more than its actions cover.
+export function RelatedNote({ list }: { list: List }): JSX.Element | null {
+  const n = list.found?.items.filter(isRelated).length ?? 0
+  return n === 0 ? null : (
+    <p>
+      Actions and exports leave out the {count(n)} related {n === 1 ? 'message' : 'messages'}. To include related
+      messages, add their ordering key to the timeline.
+    </p>
+  )
+}
+
 // LookupNotes introduces the timeline of some keys, and offers what else the user may have meant.
-export function LookupNotes({ list: { found, key }, keys }: { list: List; keys: string[] }): JSX.Element | null {
-  if (found?.key !== key) return null
+export function LookupNotes({ list, keys }: { list: List; keys: string[] }): JSX.Element | null {
+  const { found } = list
+  if (found?.key !== list.key) return null
   const { items, numbered, indexing = [] } = found
   const sources = new Set(items.map(m => m.source)).size
   const room = Math.min(maxOtherKeys, maxKeys - keys.length)
-  const others = [...new Set(found.values)].slice(0, room)
+  const followed = items.filter(isRelated).map(m => m.match!.text) // first, because RelatedNote refers to them
+  const others = [...new Set([...followed, ...(found.values ?? [])])].slice(0, room)
   return (
     <div class="lookup" role="status">
       {items.length === 0 ? null : (
@@ -63,7 +77,7 @@ export function LookupNotes({ list: { found, key }, keys }: { list: List; keys: 
             Timeline of <TimelineKeys keys={keys} />
           </h2>
           <p>
-            {found.next === undefined ? '' : 'The newest '}
+            {found.next === undefined && !found.moreRelated ? '' : 'The newest '}
             {count(items.length)} {items.length === 1 ? 'message' : 'messages'} from {sources}{' '}
             {sources === 1 ? 'source' : 'sources'}, oldest first.{' '}
             <a class="link" href={link('/messages', { text: keys[0] })}>
@@ -72,6 +86,7 @@ export function LookupNotes({ list: { found, key }, keys }: { list: List; keys: 
           </p>
         </>
       )}
+      <RelatedNote list={list} />
       {others.length === 0 ? null : (
         <p>
           Other keys of these messages, to add to the timeline:

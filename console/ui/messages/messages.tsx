@@ -12,7 +12,7 @@ import type { Me } from '../signin'
 import { HandlersLine } from './deliveries-line'
 import { keys, listFilters } from './filter-table'
 import { type By, Chip, Choice, type Filter, type Matches, Search, searches, TimeRange } from './filters'
-import { maxSelected, useMessageList } from './list'
+import { isRelated, maxSelected, useMessageList } from './list'
 import { LookupNotes, Matched } from './lookup'
 import { EmptyList, More, SearchProgress } from './search'
 import { Selection } from './selection'
@@ -88,7 +88,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
     },
     x: () => {
       const m = items[at]
-      if (m !== undefined && me.may('operate')) toggle(m.id)
+      if (m !== undefined && me.may('operate') && !isRelated(m)) toggle(m.id)
     },
     l: () => set({ live: live ? undefined : '1' }),
     '/': e => {
@@ -195,7 +195,7 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
           filter={matches}
           clear={hasPicked ? () => setPicked(nothing) : undefined}
           list={list}
-          shown={{ count: items.length, at_least: full || list.found?.next !== undefined }}
+          shown={{ count: items.filter(m => !isRelated(m)).length, at_least: full || list.found?.next !== undefined }}
           live={live}
           me={me}
         />
@@ -243,7 +243,8 @@ export function Messages({ query, me }: { query: URLSearchParams; me: Me }): JSX
                       <input
                         type="checkbox"
                         aria-label={`Select message ${m.id}`}
-                        checked={isPicked(m.id)}
+                        checked={isPicked(m.id) && !isRelated(m)}
+                        disabled={isRelated(m)}
                         onChange={() => toggle(m.id)}
                       />
                     </td>

@@ -14,6 +14,7 @@ import { ErrorBox } from '../lib/page'
 import type { Me } from '../signin'
 import { bodyFilter, type Matches } from './filters'
 import { type List, pageSize } from './list'
+import { RelatedNote } from './lookup'
 import { EraseDialog } from './message'
 import { RedirectDialog } from './redirect'
 import { ReplayNotes } from './replay-notes'
@@ -83,7 +84,8 @@ function replayKindsOf(filter: Matches): Kind[] {
 const hasCondition = (filter: Matches, ...besides: string[]) =>
   Object.entries(filter).some(([name, value]) => value !== undefined && !besides.includes(name))
 
-const exportLink = (filter: Matches, format: 'csv' | 'jsonl'): string =>
+// exportLink returns the URL of the export of a list.
+export const exportLink = (filter: Matches, format: 'csv' | 'jsonl'): string =>
   `${root}/api/v1/export/messages?${searchParams({ ...filter, format })}`
 
 interface Props {
@@ -177,9 +179,9 @@ export function Selection(p: Props): JSX.Element {
       </div>
       {job === undefined ? null : <FollowJob key={job} id={job} changed={changed} />}
       {ask === 'erase' ? (
-        <EraseDialog target={filter} close={close} />
+        <EraseDialog target={filter} close={close} note={<RelatedNote list={p.list} />} />
       ) : ask === undefined ? null : (
-        <SelectionDialog action={ask} filter={filter} me={me} close={close} done={setJob} />
+        <SelectionDialog action={ask} filter={filter} list={p.list} me={me} close={close} done={setJob} />
       )}
     </>
   )
@@ -207,6 +209,7 @@ async function dryRun(kind: Kind, filter: Schemas['JobFilter'], signal: AbortSig
 function SelectionDialog(p: {
   action: Action
   filter: Matches
+  list: List
   me: Me
   close: () => void
   done: (job: string) => void
@@ -334,6 +337,7 @@ function SelectionDialog(p: {
           </button>
         </p>
       )}
+      <RelatedNote list={p.list} />
       {searched?.failed ? <p>The expression failed on {count(searched.failed)} more, which are left out.</p> : null}
       {searched?.unsearched ? (
         <p>{count(searched.unsearched)} more couldn’t be searched completely, and are left out.</p>
