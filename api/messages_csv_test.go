@@ -165,7 +165,7 @@ func TestCSVHasFieldsAndLookupValues(t *testing.T) {
 			t.Errorf("the export has %q, want %q", got, want)
 		}
 	}
-	check("'=1042, cus_1|'1099|'1099|'=1+1|" + long + "|||")
+	check("'=1042, cus_1|1099|1099|'=1+1|" + long + "|||")
 	g.must(t, 200, "POST", fmt.Sprintf("/api/v1/messages/%d/erase", number), `{"reason": "asked"}`)
 	check("|||||||")
 

@@ -42,7 +42,7 @@ func (e *messageExport) fieldCells(ctx context.Context, m *inbox.MessageState) (
 	values := e.fieldReaders[m.SourceID](&m.Message)
 	for i, field := range e.fields {
 		if n := slices.IndexFunc(values, func(v inbox.LookupValue) bool { return v.Key == field }); n >= 0 {
-			cells[i] = spreadsheet.Text(values[n].Value)
+			cells[i] = spreadsheet.Amount(values[n].Value)
 		}
 	}
 	return cells, nil

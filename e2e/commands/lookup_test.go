@@ -80,7 +80,7 @@ func TestLookUpSeveralKeys(t *testing.T) {
 	for _, action := range []string{"messages erase --dry-run", "messages replay --dry-run", "messages export"} {
 		i.Expect(t, 0, action+" --key 1001", "replace it with --messages 4\n")
 	}
-	i.Expect(t, 0, "messages export --format csv --key 5901 --field {json:order_id}", ",'5901\n", "Exported 2 messages")
+	i.Expect(t, 0, "messages export --format csv --key 5901 --field {json:order_id}", ",5901\n", "Exported 2 messages")
 	timeline := regexp.MustCompile(`^RECEIVED .*
 \S+ +shop +orders/create +1 +\{json:name\} = #1001 .*
 \S+ +shop +orders/create +2 +\{json:name\} = EU 7, gift .*

@@ -22,7 +22,7 @@ func WriteHeader(w io.Writer, columns []string) error {
 	return WriteRow(w, columns)
 }
 
-// WriteRow writes a whole row. Each cell that others have chosen must come from Text.
+// WriteRow writes a whole row. Each cell that others have chosen must come from Text or Amount.
 func WriteRow(w io.Writer, cells []string) error {
 	return csv.NewWriter(w).WriteAll([][]string{cells})
 }
@@ -57,4 +57,16 @@ func Text(value string) string {
 		return " " + cell
 	}
 	return cell
+}
+
+// wholeNumber matches the numbers that every spreadsheet shows as they are written. Longer ones get an exponent, and
+// 10.05 is a date in some regions.
+var wholeNumber = regexp.MustCompile(`^(0|-?[1-9]\d{0,10})$`)
+
+// Amount is like Text, but leaves a whole number as it is, so that a column of them can be added up.
+func Amount(value string) string {
+	if wholeNumber.MatchString(value) {
+		return value
+	}
+	return Text(value)
 }

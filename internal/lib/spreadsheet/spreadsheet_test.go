@@ -50,3 +50,15 @@ func FuzzNoFormula(f *testing.F) {
 		}
 	})
 }
+
+func TestAmount(t *testing.T) {
+	t.Parallel()
+	for value, want := range map[string]string{
+		"1099": "1099", "-5": "-5", "0": "0", "0012": "'0012", "123456789012": "'123456789012", "10.05": "'10.05",
+		"-1+1": "'-1+1", "1\n": "'1\n",
+	} {
+		if got := spreadsheet.Amount(value); got != want {
+			t.Errorf("Amount(%q) = %q, want %q", value, got, want)
+		}
+	}
+}
