@@ -13,6 +13,7 @@ import (
 	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/kafkagroup"
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/units"
 )
 
 // storedSecret stands for a secret that is stored and can't be shown.
@@ -139,7 +140,7 @@ func settingsEntry(settings []inbox.Setting) (e entry) {
 	for _, s := range settings {
 		switch field := s.Field.(type) {
 		case *time.Duration:
-			e.add(s.Name, formatDuration(*field))
+			e.add(s.Name, units.Exact(*field))
 		case *json.RawMessage:
 			e.add(s.Name, fromJSON(*field))
 		default:

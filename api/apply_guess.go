@@ -44,8 +44,8 @@ func decoyURL(masked string) string { return strings.ReplaceAll(masked, storedSe
 
 // mayEqualURL reports whether a URL can differ from a stored one only in the parts that are masked.
 func mayEqualURL(given, masked string, c *inbox.Credentials) bool {
-	return given != masked && inbox.IsMaskedURL(masked) &&
-		slices.Contains([]string{inbox.MaskURL(given, c), inbox.MaskURL(given, nil), inbox.MaskAlertURL(given)}, masked)
+	forms := []string{inbox.MaskHandlerURL(given, c), inbox.MaskHandlerURL(given, nil), inbox.MaskAlertURL(given)}
+	return given != masked && inbox.IsMaskedURL(masked) && slices.Contains(forms, masked)
 }
 
 // mapPrivate returns credentials in which f has replaced each secret that is neither public nor a reference.

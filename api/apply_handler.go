@@ -73,6 +73,7 @@ func (a *applier) applyHandler(ctx context.Context, path string, in *NewHandler)
 	is := handlerEntry(after, mask)
 	markURL(was, nil, "url", "", before.SecretURL)
 	markURL(is, was, "url", before.SecretURL, after.SecretURL)
+	markURL(is, was, "signed_url", before.SecretSignedURL, after.SecretSignedURL)
 	a.record(object, was, is, "")
 	return nil
 }
@@ -144,6 +145,9 @@ func (a *applier) changeHandler(ctx context.Context, path string, stored *inbox.
 	}
 	if !urlChanged(wanted.URL, stored.URL, stored.SecretURL) || keepsAlertURL(wanted, stored) {
 		wanted.URL = stored.URL
+	}
+	if wanted.SignedURL == stored.WholeSignedURL() {
+		wanted.SignedURL = stored.SignedURL
 	}
 	var change HandlerChange
 	differs, err := changeOf(

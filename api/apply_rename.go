@@ -140,9 +140,11 @@ func (a *applier) indexFormerHandlers(ctx context.Context, owners map[inbox.Obje
 		isDropped := listed[h.Name] == nil && owners[inbox.Object{Kind: inbox.KindHandler, Name: h.Name}] == owner
 		a.dropped[h.Name] = isDropped
 		if isDropped || !h.Pull { // a second pull handler is for other workers
-			a.byURL[h.URL] = append(a.byURL[h.URL], h)
+			for _, url := range slices.Compact([]string{h.Place(), h.URL}) { // an export has the masked one
+				a.byURL[url] = append(a.byURL[url], h)
+			}
 		}
-		if isDropped && !newURLs[h.URL] {
+		if isDropped && !newURLs[h.Place()] && !newURLs[h.URL] {
 			a.moved = append(a.moved, h)
 		}
 	}

@@ -175,7 +175,7 @@ func (a *applier) noteLiterals(path string, secrets []string, in *Credentials, u
 	case a.expanded[urlPath]:
 	case variable.MatchString(url):
 		a.note(urlPath, "seems to contain a variable that was not expanded.")
-	case inbox.MaskURL(url, c) != url:
+	case inbox.MaskHandlerURL(url, c) != url:
 		a.note(urlPath, "contains a secret. Once it is stored, you can write *** in its place.")
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/inboxd/inboxd/internal/feature/asprovider"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/messagetype"
+	"github.com/inboxd/inboxd/internal/lib/units"
 	"github.com/inboxd/inboxd/providers"
 )
 
@@ -68,7 +69,7 @@ func (s *server) appsNeedSecret(ctx context.Context, source *inbox.Source, overl
 	}
 	when := "now"
 	if overlap > 0 {
-		when = "within " + formatDuration(overlap)
+		when = "within " + units.Exact(overlap)
 	}
 	for _, h := range s.cfg.AsProvider.Snapshot().Handlers {
 		if h.AsProvider && h.SubscribesTo(source.Name) && within(ctx).Handler(h.ID) {
@@ -82,7 +83,7 @@ func (s *server) appsNeedSecret(ctx context.Context, source *inbox.Source, overl
 // signatureLifetime returns how long a source's signature is valid, if as_provider would replace it.
 func (s *server) signatureLifetime(source *inbox.Source) *string {
 	if lifetime := asprovider.Lifetime(s.cfg.AsProvider.Sheets, source); lifetime > 0 {
-		return new(formatDuration(lifetime))
+		return new(units.Exact(lifetime))
 	}
 	return nil
 }

@@ -26,10 +26,10 @@ func maskAudited(document json.RawMessage) json.RawMessage {
 	if slices.ContainsFunc(kinds, func(kind string) bool { return strings.HasPrefix(kind, "basic ") }) {
 		credentials = &inbox.Credentials{Basic: &inbox.BasicCredential{}}
 	}
-	for _, name := range []string{"url", "queue"} {
+	for _, name := range []string{"url", "signed_url", "queue"} {
 		var url string
-		if json.Unmarshal(fields[name], &url) == nil && inbox.MaskURL(url, credentials) != url {
-			set(name, inbox.MaskURL(url, credentials))
+		if json.Unmarshal(fields[name], &url) == nil && inbox.MaskHandlerURL(url, credentials) != url {
+			set(name, inbox.MaskHandlerURL(url, credentials))
 		}
 	}
 	for i, kind := range kinds {

@@ -22,7 +22,7 @@ func (s *server) handlersAtURL(ctx context.Context, in *NewHandler) ([]*inbox.Ha
 	handlers, err := s.cfg.Store.Handlers(ctx)
 	url := inbox.MaskURL(in.URL, toCredentials(in.Credentials))
 	return slices.DeleteFunc(handlers, func(h *inbox.Handler) bool {
-		return h.URL != url || h.Pull || !within(ctx).Handler(h.ID)
+		return h.Place() != url || h.Pull || !within(ctx).Handler(h.ID)
 	}), err
 }
 

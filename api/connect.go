@@ -77,7 +77,7 @@ func (s *server) showConnection(ctx context.Context, c *connection, source *inbo
 	if c.source != nil {
 		made.Configuration.Sources = []json.RawMessage{toJSON(s.exportedSource(source))}
 	}
-	made.Summary = new(connect.Subscription{source.Name: &c.plan}.Summary(h))
+	made.Summary = new(c.plan.At(source.Name).Summary(h))
 	for _, choice := range c.plan.List(h) {
 		made.Choices = append(made.Choices,
 			ChosenSetting{Setting: choice.Setting, Value: choice.Shown(), Reason: choice.Reason})

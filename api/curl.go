@@ -148,7 +148,7 @@ func (s *server) GetDeliveryRequest(
 		if h.URL, err = messagetype.FillURL(h.URL, out.MessageType); err != nil {
 			return nil, conflict("There is no request, because %v.", err)
 		}
-		h.SignedURL, _ = messagetype.FillURL(h.SignedURL, out.MessageType) // the type has just passed
+		h.SignedURL, _ = messagetype.FillURL(h.WholeSignedURL(), out.MessageType) // the type has just passed
 	}
 	to := or(request.Params.To, "")
 	if to == "" {
@@ -161,7 +161,7 @@ func (s *server) GetDeliveryRequest(
 	if asProvider {
 		var signed *asprovider.Request
 		to, signed, err = s.providerRequest("to", to, out, asprovider.Attempt{
-			SignedURL: handlers[i].SignedURL, Header: withoutOwnSignature(header),
+			SignedURL: handlers[i].WholeSignedURL(), Header: withoutOwnSignature(header),
 		})
 		if err != nil {
 			return nil, err

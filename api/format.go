@@ -14,7 +14,7 @@ func keepsAlertURL(wanted, stored *inbox.Handler) bool {
 // noteAlertURL warns of an alert handler's URL in a file, unless noteLiterals has recognized its secret.
 func (a *applier) noteAlertURL(path string, in *NewHandler) {
 	isWritten := !a.expanded[path+".url"] && !variable.MatchString(in.URL)
-	if or(in.Format, "") != "" && isWritten && !inbox.IsMaskedURL(inbox.MaskURL(in.URL, nil)) {
+	if or(in.Format, "") != "" && isWritten && !inbox.IsMaskedURL(inbox.MaskHandlerURL(in.URL, nil)) {
 		a.note(path+".url", "contains a secret. Once it is stored, you can write %s.", inbox.MaskAlertURL(in.URL))
 	}
 }

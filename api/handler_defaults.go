@@ -37,20 +37,31 @@ func (s *server) newHandler(ctx context.Context, in *NewHandler) (*inbox.Handler
 	return h, nil
 }
 
-// strictOrderWarnings reports that a change has turned pass_rejected off without naming it.
-func strictOrderWarnings(ctx context.Context, before, h *inbox.Handler, in *HandlerChange) []string {
-	if !before.PassRejected || h.PassRejected || in.PassRejected != nil {
-		return nil
+// strictOrderWarnings reports an order that has become strict without a request for one: a change has turned
+// pass_rejected off without naming it, or a setting has made the default order strict. before is empty for a new
+// handler.
+func (s *server) strictOrderWarnings(
+	ctx context.Context, before, h *inbox.Handler, sources []*inbox.Source, namesPassing bool,
+) []string {
+	isStrict := func(h *inbox.Handler) bool { return defaults.OrderOf(s.cfg.Catalog, h, sources) == defaults.Strict }
+	turnedOff := before.PassRejected && !h.PassRejected && !namesPassing
+	if !turnedOff {
+		madeStrict := h.Ordering == inbox.OrderingAuto && isStrict(h) && !isStrict(before)
+		if !madeStrict || defaults.DefaultOrder(s.cfg.Catalog, h, sources) == defaults.Strict {
+			return nil
+		}
 	}
-	return []string{"The order is strict, so later messages don't pass a rejected one. To let them, " +
+
+	return s.passOn([]string{"The order is strict, so later messages don't pass one that the handler " + h.Name +
+		" rejects. To let them, " +
 		audience.Choose(ctx, `turn on "Pass rejected messages", and set "Breaker threshold" to 10.`,
-			"run: inboxd handlers change "+h.Name+" --pass-rejected --breaker-failures 10")}
+			"run: inboxd handlers change "+h.Name+" --pass-rejected --breaker-failures 10")})
 }
 
 // namedBreakerWarnings reports that a new handler's default order keeps rejections from opening the breaker that the
 // request names.
 func namedBreakerWarnings(ctx context.Context, h *inbox.Handler, in *NewHandler) []string {
-	passesByDefault := h.Ordering == inbox.OrderingKey && h.PassRejected && in.PassRejected == nil
+	passesByDefault := h.HasOrder() && h.PassRejected && in.PassRejected == nil
 	if !passesByDefault || !namedIn(in).Breaker(h) {
 		return nil
 	}
@@ -71,9 +82,11 @@ func (s *server) defaultOrderWarnings(ctx context.Context, before, h *inbox.Hand
 		return nil // the handler is stored already, so its response must not fail
 	}
 
-	has := defaults.OrderOf(h)
+	has := defaults.OrderOf(s.cfg.Catalog, h, sources)
 	wanted := defaults.DefaultOrder(s.cfg.Catalog, h, sources)
-	if wanted == has || wanted == defaults.DefaultOrder(s.cfg.Catalog, before, sources) {
+	asBefore := has == defaults.OrderOf(s.cfg.Catalog, before, sources) &&
+		wanted == defaults.DefaultOrder(s.cfg.Catalog, before, sources)
+	if wanted == has || asBefore {
 		return nil
 	}
 
@@ -91,14 +104,15 @@ var orderTexts = map[defaults.Order]struct{ state, reason, flags, settings strin
 	},
 	defaults.Passing: {
 		"keeps an order in which a rejected message is passed", "so that an old event can't overwrite a newer state",
-		"--ordering key --when-parked skip --pass-rejected --pass-after " + defaults.PassAfter.String(),
-		`turn on "Ordering" and "Pass rejected messages", let later messages skip a parked delivery, and set ` +
-			`"Pass after" to ` + defaults.PassAfter.String() + ".",
+		"--ordering auto --when-parked skip --pass-rejected --pass-after " + defaults.PassAfter.String(),
+		`set "Ordering" to automatic, turn on "Pass rejected messages", let later messages skip a parked delivery, ` +
+			`and set "Pass after" to ` + defaults.PassAfter.String() + ".",
 	},
 	defaults.Strict: {
 		"keeps a strict order", "because the service that writes to an outbox expects that",
-		"--ordering key --when-parked block --pass-rejected=false --breaker-failures 0",
-		`turn on "Ordering", let a parked delivery block later messages, and turn off "Pass rejected messages" and ` +
-			`"Breaker threshold".`,
+		"--ordering auto --when-parked block --pass-rejected=false --breaker-failures 0",
+		`set "Ordering" to automatic, let a parked delivery block later messages, and turn off "Pass rejected ` +
+			`messages" and "Breaker threshold".`,
 	},
+	defaults.Wide: {state: "orders all its sources, even by a whole account or queue"},
 }

@@ -14,15 +14,20 @@ func TestChangeWarnsOfAnotherDefaultOrder(t *testing.T) {
 	for name, provider := range map[string]string{"shop": "stripe", "shop2": "stripe", "code": "github"} {
 		g.must(t, 201, "POST", "/api/v1/sources", fmt.Sprintf(`{"name": %q, "provider": %q, "mock": true}`, name, provider))
 	}
-	const passing = "--ordering key --when-parked skip --pass-rejected --pass-after 5s"
-	for name, c := range map[string]struct{ source, change, flags string }{
-		"gets-a-key":  {"code", `"sources": ["shop"]`, passing},
-		"wide-key":    {"shop", `"sources": ["shop", "code"]`, "--ordering none"},
-		"comes-daily": {"shop", `"pull_every": "24h"`, "--ordering none"},
-		"same-order":  {"shop", `"sources": ["shop", "shop2"]`, ""},
-		"named-order": {"shop", `"sources": ["code"], "ordering": "key"`, ""},
+	const (
+		passing = "--ordering auto --when-parked skip --pass-rejected --pass-after 5s"
+		shop    = `"sources": ["shop"]`
+	)
+	for name, c := range map[string]struct{ settings, change, flags string }{
+		"gets-a-key":  {`"sources": ["code"]`, shop, ""},
+		"has-none":    {`"sources": ["code"], "ordering": "none"`, shop, passing},
+		"wide-key":    {shop, `"sources": ["shop", "code"]`, ""},
+		"orders-all":  {shop + `, "ordering": "key"`, `"sources": ["shop", "code"]`, passing},
+		"comes-daily": {shop, `"pull_every": "24h"`, "--ordering none"},
+		"same-order":  {shop, `"sources": ["shop", "shop2"]`, ""},
+		"named-order": {shop + `, "ordering": "key"`, `"sources": ["code"], "ordering": "key"`, ""},
 	} {
-		body := fmt.Sprintf(`{"name": %q, "pull": true, "sources": [%q]}`, name, c.source)
+		body := fmt.Sprintf(`{"name": %q, "pull": true, %s}`, name, c.settings)
 		created := into[api.CreatedHandler](t, g.must(t, 201, "POST", "/api/v1/handlers", body))
 		changed := into[api.HandlerView](t, g.must(t, 200, "PATCH", "/api/v1/handlers/"+name, "{"+c.change+"}"))
 		_, flags, _ := strings.Cut(strings.Join(changed.Warnings, "\n"), "inboxd handlers change "+name+" ")

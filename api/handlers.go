@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
@@ -109,7 +110,7 @@ func (s *server) storeHandler(ctx context.Context, h *inbox.Handler, in *NewHand
 	if err := validation.URL(s.cfg.Checker, "url", h.URL); err != nil {
 		return nil, orInvalid(err)
 	}
-	if err := s.checkUnmasked("url", h.URL); err != nil {
+	if err := cmp.Or(s.checkUnmasked("url", h.URL), s.checkUnmasked("signed_url", h.SignedURL)); err != nil {
 		return nil, err
 	}
 	if in.Secrets != nil || !h.Credentials.Empty() || h.Traits().OwnURLRules {
@@ -126,7 +127,7 @@ func (s *server) storeHandler(ctx context.Context, h *inbox.Handler, in *NewHand
 
 	return slices.Concat(
 		s.newDisclosures(nil, s.cfg.AsProvider.Disclosures(h, sources...)),
-		s.subscriptionWarnings(ctx, &inbox.Handler{}, h),
+		s.subscriptionWarnings(ctx, &inbox.Handler{}, h, true),
 		s.passOn(maxConcurrencyWarnings(&inbox.Handler{}, h, in.MaxConcurrency)),
 		s.passOn(namedBreakerWarnings(ctx, h, in)),
 	), nil
@@ -176,7 +177,7 @@ func (s *server) changeHandler(
 		return nil, err
 	}
 	grants := in.AsProvider != nil || in.Sources != nil
-	sources, err := s.sourcesFor(ctx, grants || in.URL != nil)
+	sources, err := s.sourcesFor(ctx, grants || in.URL != nil || in.Ordering != nil)
 	if err != nil {
 		return nil, err
 	}
@@ -211,9 +212,13 @@ func (s *server) changeHandler(
 			h.URL = ""
 		}
 		if s.file == nil { // an apply has chosen every setting already
+			defaults.ChangedOrder(h, &before, sources, namedIn(in))
 			defaults.ChangedHandler(h, &before, namedIn(in))
 		}
 		dropDependent(h, in)
+		if err := checkSignedURL(&before, h); err != nil {
+			return err
+		}
 		if err := validation.Handler(&before, h); err != nil {
 			return orInvalid(err)
 		}
@@ -237,10 +242,9 @@ func (s *server) changeHandler(
 	shown := s.showOneHandler(ctx, h, false)
 	shown.Warnings = append(shown.Warnings, s.newDisclosures(disclosed, s.cfg.AsProvider.Disclosures(h, sources...))...)
 	shown.Warnings = append(shown.Warnings, s.handlerEffects(ctx, &before, h)...)
-	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &before, h)...)
+	shown.Warnings = append(shown.Warnings, s.subscriptionWarnings(ctx, &before, h, in.PassRejected != nil)...)
 	shown.Warnings = append(shown.Warnings, droppedCredentialsWarnings(before.Credentials, h.Credentials)...)
 	shown.Warnings = append(shown.Warnings, s.passOn(maxConcurrencyWarnings(&before, h, in.MaxConcurrency))...)
-	shown.Warnings = append(shown.Warnings, strictOrderWarnings(ctx, &before, h, in)...)
 	shown.Warnings = append(shown.Warnings, s.defaultOrderWarnings(ctx, &before, h, in)...)
 	return ChangeHandler200JSONResponse(shown), nil
 }

@@ -83,8 +83,7 @@ func (s *server) hasBroadOrderingKey(ctx context.Context, id int64) (bool, error
 	if err != nil {
 		return false, err
 	}
-	_, spans := s.cfg.Catalog.OrderingKey(source)
-	return spans != "", nil
+	return s.cfg.Catalog.KeyFit(source) == inbox.WideKey, nil
 }
 
 func showFound(m *inbox.MessageState, match *Match, spellings []browse.Spelling) Found {

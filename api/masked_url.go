@@ -42,7 +42,18 @@ func (s *server) unmask(
 	return whole, nil
 }
 
-// urlChanged reports whether the given URL differs from both the masked and the full form of the stored URL.
+// checkSignedURL refuses a changed signed_url with a *** that stands for no stored secret.
+func checkSignedURL(before, h *inbox.Handler) error {
+	if h.SignedURL == before.SignedURL || !inbox.IsMaskedURL(h.WholeSignedURL()) {
+		return nil
+	}
+	return invalid("signed_url", "has *** where no secret is stored. "+giveWholeURL)
+}
+
+// urlChanged reports whether the given URL differs from the masked and the full form of the stored URL, and from that
+// with only its random path in clear, as an export of 0.5.0 has it.
 func urlChanged(given, masked string, whole inbox.Secret) bool {
-	return given != masked && (whole == "" || given != whole.Reveal())
+	isStillMissing := isMissing(whole) && inbox.IsMaskedURL(given) && inbox.MaskHandlerURL(given, nil) == masked
+	isStored := whole != "" && (given == whole.Reveal() || given == inbox.MaskURL(whole.Reveal(), nil))
+	return given != masked && !isStored && !isStillMissing
 }

@@ -85,3 +85,69 @@ func TestRepeatedURLKeepsRow(t *testing.T) {
 		}
 	}
 }
+
+func TestRandomPathIsASecret(t *testing.T) {
+	t.Parallel()
+	const (
+		id    = "3f6c1a9e-52b7-4d08-9c41-e7a2b85d60f3"
+		whole = "https://a.example/hook/" + id + "?code=abc"
+	)
+	g := newGateway(t)
+	g.must(t, 201, "POST", "/api/v1/sources", `{"name": "shop", "provider": "stripe", "mock": true}`)
+	entry := func(segment, code string) string {
+		return `{"name": "books", "sources": ["shop"], "as_provider": true, "signed_url": "https://b.example/` + segment +
+			`", "url": "https://a.example/hook/` + segment + `?code=` + code + `"}`
+	}
+	shown := func(status int, method, path, body string) string {
+		t.Helper()
+		text := g.must(t, status, method, "/api/v1"+path, body).text
+		if strings.Contains(text, id) {
+			t.Errorf("%s %s shows the path: %s", method, path, text)
+		}
+		return text
+	}
+	wantStored := func(want string) {
+		t.Helper()
+		h, err := g.Handler(t.Context(), "books")
+		if err != nil || h.WholeURL() != want || h.WholeSignedURL() != "https://b.example/"+id {
+			t.Fatalf("the handler has lost a secret: %+v, %v", h, err)
+		}
+	}
+
+	shown(200, "POST", "/apply", `{"owner": "a", "dry_run": true, "handlers": [`+entry(id, "abc")+`]}`)
+	shown(422, "POST", "/handlers", strings.Replace(entry(id, "abc"), id, "***", 1))
+	shown(201, "POST", "/handlers", entry(id, "abc"))
+	var inClear int
+	err := g.Pool().QueryRow(t.Context(), `SELECT count(*) FROM handler WHERE strpos(url, $1) > 0`, id).Scan(&inClear)
+	if err != nil || inClear != 0 {
+		t.Errorf("%d URLs are stored in clear: %v", inClear, err)
+	}
+
+	shown(200, "POST", "/apply", `{"owner": "a", "handlers": [`+entry(id, "abc")+`]}`)
+	for _, stored := range []string{"url = url", "url = '" + whole + "', sealed_url = NULL"} {
+		if _, err := g.Pool().Exec(t.Context(), `UPDATE handler SET `+stored); err != nil {
+			t.Fatal(err)
+		}
+		for _, path := range []string{"/handlers", "/handlers/books", "/export", "/audit"} {
+			shown(200, "GET", path, "")
+		}
+		for _, same := range []string{entry(id, "abc"), entry("***", "***"), entry(id, "***")} {
+			text := shown(200, "POST", "/apply", `{"owner": "a", "handlers": [`+same+`]}`)
+			if !strings.Contains(text, `"unchanged":1`) {
+				t.Errorf("%s changes the handler: %s", same, text)
+			}
+		}
+		wantStored(whole)
+	}
+
+	shown(422, "PATCH", "/handlers/books", `{"url": "https://a.example/***"}`)
+	shown(422, "PATCH", "/handlers/books", `{"signed_url": "https://c.example/***"}`)
+	shown(200, "PATCH", "/handlers/books", `{"url": "https://a.example/v2/***/in", "signed_url": "https://b.example/***"}`)
+	wantStored("https://a.example/v2/" + id + "/in")
+
+	exported := strings.Replace(entry("***", "***"), "books", "other", 1)
+	text := shown(200, "POST", "/apply", `{"owner": "a", "handlers": [`+exported+`]}`)
+	if !strings.Contains(text, "--to URL --signed-url URL") {
+		t.Errorf("an export for another database doesn't ask for the URLs: %s", text)
+	}
+}

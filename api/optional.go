@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/units"
 )
 
 // some returns a pointer to value. It returns nil for the zero value, so that the response omits the field.
@@ -28,7 +29,7 @@ func someDuration(d time.Duration) *string {
 	if d == 0 {
 		return nil
 	}
-	text := formatDuration(d)
+	text := units.Exact(d)
 	return &text
 }
 

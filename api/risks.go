@@ -23,8 +23,12 @@ func (s *server) risksOf(
 	handlers = slices.DeleteFunc(slices.Clone(handlers), func(h *inbox.Handler) bool {
 		return len(deliveriesTo(deliveries, []int64{h.ID})) == 0
 	})
+	known := &inbox.Snapshot{KeyFit: s.cfg.Catalog.KeyFit}
+	if known.Sources, err = s.cfg.Store.Sources(ctx); err != nil {
+		return inbox.Risks{}, err
+	}
 	if !failed {
-		found := risks.OfReplay(handlers)
+		found := risks.OfReplay(known, handlers)
 		for _, h := range handlers {
 			if risks.IsUnsigned(h, m) {
 				found.Unsigned = append(found.Unsigned, h.Name)
@@ -37,7 +41,7 @@ func (s *server) risksOf(
 	for _, d := range deliveries {
 		ids = append(ids, d.DeliveryID)
 	}
-	return risks.OfRetry(ctx, s.cfg.Store.Pool(), handlers, ids)
+	return risks.OfRetry(ctx, s.cfg.Store.Pool(), known, handlers, ids)
 }
 
 func showMayRepeat(r inbox.Risks) map[string][]RepeatCause {

@@ -144,14 +144,17 @@ func mayChange(ctx context.Context, h *inbox.Handler) bool {
 }
 
 // subscriptionWarnings returns the warnings about a created or changed handler that depend on its sources.
-func (s *server) subscriptionWarnings(ctx context.Context, before, after *inbox.Handler) (warnings []string) {
+func (s *server) subscriptionWarnings(
+	ctx context.Context, before, after *inbox.Handler, namesPassing bool,
+) (warnings []string) {
 	var sources []*inbox.Source
-	keepsOrder := after.Ordering == inbox.OrderingKey
-	if keepsOrder || isSQS(after.URL) {
+	isStrict := after.HasOrder() && !after.PassRejected
+	if isStrict || after.Ordering == inbox.OrderingKey || isSQS(after.URL) {
 		sources, _ = s.sourcesInReach(ctx) // the handler is stored already, so its response must not fail
 	}
-	if keepsOrder {
-		warnings = connect.StrictOrderWarnings(ctx, s.cfg.Catalog, sources, before, after)
+	if isStrict {
+		warnings = slices.Concat(connect.StrictOrderWarnings(ctx, s.cfg.Catalog, sources, before, after),
+			s.strictOrderWarnings(ctx, before, after, sources, namesPassing))
 	}
 	return slices.Concat(warnings, s.sqsHandlerWarnings(after, sources), s.spellingWarnings(ctx, before, after))
 }

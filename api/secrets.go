@@ -9,6 +9,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/audience"
+	"github.com/inboxd/inboxd/internal/lib/units"
 )
 
 const (
@@ -100,7 +101,7 @@ func rotationWarnings(
 	}
 	when := "have ended"
 	if overlap > 0 {
-		when = "will end in " + formatDuration(overlap)
+		when = "will end in " + units.Exact(overlap)
 	}
 	advice := audience.Choose(ctx, "add it again.",
 		"give all that must stay valid: inboxd sources change "+source+" --secret-file NEW --secret-file OTHER")

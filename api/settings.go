@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/units"
 )
 
 // applySettings copies the fields of a request body into the settings with the same names. Omitted fields leave their
@@ -35,7 +36,7 @@ func showSettings(settings []inbox.Setting, answer any) {
 		to := fields[s.Name]
 		empty := from.IsZero()
 		if d, ok := s.Field.(*time.Duration); ok {
-			from = reflect.ValueOf(formatDuration(*d))
+			from = reflect.ValueOf(units.Exact(*d))
 		}
 		switch {
 		case to.Kind() == reflect.Pointer && empty:

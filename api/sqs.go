@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/sqsurl"
 	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -71,7 +72,7 @@ func (s *server) sqsSourceWarnings(ctx context.Context, source *inbox.Source) (w
 // sqsHandlerWarnings is like sqsSourceWarnings, for a handler. AWS's URL of a queue isn't refused, because earlier
 // releases took it as that of an HTTP handler.
 func (s *server) sqsHandlerWarnings(h *inbox.Handler, sources []*inbox.Source) (warnings []string) {
-	keepsOrder := h.Ordering == inbox.OrderingKey
+	keepsOrder := defaults.OrderOf(s.cfg.Catalog, h, sources) != defaults.Unordered
 	switch address, ok := sqsurl.Of(h.URL); {
 	case validation.PastedQueueAdvice(h.URL) != "":
 		warnings = []string{"The URL of the handler " + h.Name + " " + validation.PastedQueueAdvice(h.URL) +

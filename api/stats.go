@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/internal/lib/units"
 )
 
 // StatsStore reads statistics. Its methods must stay fast regardless of the number of rows.
@@ -34,7 +35,7 @@ func (s *server) GetStats(ctx context.Context, request GetStatsRequestObject) (G
 	moreHandlers, moreSources := limitStats(stats, request.Params)
 	answer := GetStats200JSONResponse{
 		MoreHandlers: moreHandlers, MoreSources: moreSources,
-		At: stats.At.UTC(), Window: formatDuration(stats.Window),
+		At: stats.At.UTC(), Window: units.Exact(stats.Window),
 		Received: showRate(stats.Received), Attempts: showRate(stats.Attempts), Failed: showRate(stats.Failed),
 		Ended:      showRate(stats.Ended),
 		Unfinished: showCount(stats.Unfinished), Backlog: showBacklog(stats.Backlog),
@@ -56,7 +57,7 @@ func (s *server) GetStats(ctx context.Context, request GetStatsRequestObject) (G
 			EndToEnd: showPercentiles(h.EndToEnd), Attempt: showPercentiles(h.Attempt),
 		}
 		if !h.OldestDue.IsZero() {
-			answer.Handlers[i].Waited = some(formatDuration(max(stats.At.Sub(h.OldestDue), 0).Round(time.Millisecond)))
+			answer.Handlers[i].Waited = some(units.Exact(max(stats.At.Sub(h.OldestDue), 0).Round(time.Millisecond)))
 		}
 	}
 	for i := range stats.Sources {
@@ -142,7 +143,7 @@ func (s *server) GetHistory(ctx context.Context, request GetHistoryRequestObject
 	if err != nil {
 		return nil, err
 	}
-	answer := GetHistory200JSONResponse{From: from.UTC(), To: to.UTC(), Step: formatDuration(step)}
+	answer := GetHistory200JSONResponse{From: from.UTC(), To: to.UTC(), Step: units.Exact(step)}
 	if or(p.Exact, false) {
 		var exact []string
 		if steps, exact, err = s.cfg.Store.RecountHistory(ctx, filter, steps); err != nil {
@@ -206,6 +207,6 @@ func showPercentiles(p inbox.Percentiles) *Percentiles {
 		return nil
 	}
 	return &Percentiles{
-		Sample: p.Sample, P50: formatDuration(p.P50), P95: formatDuration(p.P95), P99: formatDuration(p.P99),
+		Sample: p.Sample, P50: units.Exact(p.P50), P95: units.Exact(p.P95), P99: units.Exact(p.P99),
 	}
 }

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/inboxd/inboxd/internal/lib/units"
 )
 
 // Time is a timestamp in a request body. Unlike time.Time, its decoding errors include the name of the field.
@@ -49,5 +47,3 @@ func duration(text string) time.Duration {
 	d, _ := time.ParseDuration(text)
 	return d
 }
-
-func formatDuration(d time.Duration) string { return units.Exact(d) }

@@ -21,6 +21,7 @@ import (
 	"github.com/inboxd/inboxd/internal/core/validation"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/network"
+	"github.com/inboxd/inboxd/internal/lib/units"
 )
 
 var (
@@ -157,7 +158,7 @@ func describeRule(e validator.FieldError) string {
 	case "duration":
 		least, most := durationRange(e.Param())
 		return fmt.Sprintf("must be a duration from %s to %s, such as %s",
-			formatDuration(least), formatDuration(most), formatDuration(min(90*time.Second, most)))
+			units.Exact(least), units.Exact(most), units.Exact(min(90*time.Second, most)))
 	}
 	return "isn't allowed"
 }

@@ -178,12 +178,25 @@ func (s *spec) countedAt(places []string) (orderingKey, bizKey bool) {
 	return slices.ContainsFunc(identity.storedKey(), counted), slices.ContainsFunc(identity.bizKey.from, counted)
 }
 
-// OrderingKey reports whether the source's messages can have an ordering key. If the key is broader than one object,
-// spans says what it stands for, such as a repository.
-func (c *Catalog) OrderingKey(src *inbox.Source) (exists bool, spans string) {
+// KeyFit returns the kind of the source's ordering key. If c is nil, no webhooks have a key.
+func (c *Catalog) KeyFit(src *inbox.Source) inbox.KeyFit {
+	switch {
+	case src.Kind() == inbox.SourceOutbox:
+		return inbox.FittingKey
+	case src.Kind() == inbox.SourceQueue:
+		return inbox.WideKey
+	case c == nil:
+		return inbox.NoKey
+	}
+
 	s, _, _ := c.configured(src)
-	identity := s.messageIdentity()
-	return len(identity.storedKey()) > 0, identity.keySpans
+	switch identity := s.messageIdentity(); {
+	case len(identity.storedKey()) == 0:
+		return inbox.NoKey
+	case identity.keySpans != "":
+		return inbox.WideKey
+	}
+	return inbox.FittingKey
 }
 
 // isBatch reports whether a message is a whole batch, although the sheet's objects are those of its items.

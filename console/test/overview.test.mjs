@@ -15,7 +15,7 @@ async function night(t) {
   const service = await handler(t, r => crm.answer ?? (r.body.includes('odd') ? 422 : 503))
   await shop(inboxd)
   const settings = { sources: ['shop'], backoff_base: '1h', permanent_statuses: [422], pass_rejected: false }
-  await inboxd.call('POST', '/handlers', { name: 'crm', url: service.url, ...settings })
+  await inboxd.call('POST', '/handlers', { name: 'crm', url: service.url, ordering: 'none', ...settings })
   for (let n = 0; n < 5; n++) await post(inboxd, { id: 'm' + n, type: n < 2 ? 'odd' : 'usual' })
   await until(async () => {
     const { backlog } = await inboxd.call('GET', '/stats')

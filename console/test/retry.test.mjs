@@ -15,6 +15,7 @@ test('a retry that fails again is not shown as done', async t => {
     url: crm.url,
     sources: ['shop'],
     permanent_statuses: [422],
+    ordering: 'none',
     pass_rejected: false,
     backoff_base: '1h'
   })

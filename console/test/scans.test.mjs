@@ -31,6 +31,7 @@ test('every list says that its scan has stopped, and goes on', async t => {
     url: app.url,
     sources: ['shop'],
     backoff_base: '1h',
+    ordering: 'none',
     pass_rejected: false
   })
   for (const [id, type] of [

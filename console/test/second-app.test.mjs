@@ -166,7 +166,7 @@ test('handlers that connect can’t create get the defaults that fit them', asyn
     sources: ['stripe'],
     concurrency: 10,
     max_concurrency: 0,
-    ordering: 'key',
+    ordering: 'auto',
     when_parked: 'skip',
     // Without these, an invoice that the workers reject would block the checkout that they need for it.
     pass_rejected: true,
@@ -180,7 +180,7 @@ test('handlers that connect can’t create get the defaults that fit them', asyn
   await begin('For inboxd', 'mixed', app.url, 'bare', 'orders', 'stripe', 'alipay')
   await create(page)
   const mixed = await settings(inboxd, 'mixed')
-  assert.deepEqual([mixed.ordering, mixed.as_provider, mixed.check_answer], ['key', undefined, false])
+  assert.deepEqual([mixed.ordering, mixed.as_provider, mixed.check_answer], ['auto', undefined, false])
 
   await begin('For the provider', 'till', app.url, 'alipay')
   await create(page)
@@ -191,7 +191,7 @@ test('handlers that connect can’t create get the defaults that fit them', asyn
 
   await begin('For inboxd', 'everything', app.url)
   await page.getByLabel('all, including').check()
-  assert.match(await create(page), /Events may arrive in any order/)
+  assert.match(await create(page), /Events may arrive in any order.* keep their order of arrival/s)
 
   await begin('For inboxd', 'relay', app.url, 'stripe')
   await page.getByRole('button', { name: 'Create', exact: true }).click()

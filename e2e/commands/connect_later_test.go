@@ -52,7 +52,7 @@ func TestStartOver(t *testing.T) {
 	i.Expect(t, rig.ExitConflict, "connect stripe --to "+app.URL, "To add a handler to the source")
 	i.Expect(t, 0, "connect stripe --source stripe --name app --to "+app.URL,
 		"Created the handler app", "order of arrival")
-	i.Expect(t, 0, "export", "ordering: key")
+	i.Expect(t, 0, "export", "ordering: auto")
 	i.Expect(t, 0, replay+"app")
 	rig.Eventually(t, "the new handler gets them", func() bool { return app.Distinct() == 5 })
 

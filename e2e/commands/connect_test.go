@@ -49,7 +49,7 @@ func TestConnect(t *testing.T) {
 		t.Fatalf("the dry run printed\n%s\nand the installation has\n%s", file, after)
 	}
 
-	rig.WantTexts(t, "the dry run", file, "  ordering: key", "# concurrency: 10")
+	rig.WantTexts(t, "the dry run", file, "  ordering: auto", "# concurrency: 10")
 	i.Expect(t, 0, "connect stripe"+to, i.Public+"/in/stripe\n", "sources change stripe --secret-file")
 	i.Expect(t, rig.ExitConflict, "connect stripe"+to+"/other", "Another source",
 		"inboxd handlers change stripe"+to+"/other --retry\n", "inboxd connect stripe --source stripe --name NAME"+to)

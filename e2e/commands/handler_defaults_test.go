@@ -14,7 +14,7 @@ import (
 
 // These are the settings that chosenFor returns.
 const (
-	passingHandler = "key skip pass_rejected 5s breaker=10 keep_answers provider"
+	passingHandler = "auto skip pass_rejected 5s breaker=10 keep_answers provider"
 	strictHandler  = "key block 45s breaker=0 keep_answers provider"
 	handlerOf047   = "none block 45s breaker=0 item"
 )
@@ -53,11 +53,15 @@ func shopFile(t *testing.T, handlers string) string {
 
 func TestDefaultsOfANewHandler(t *testing.T) {
 	t.Parallel()
-	i := rig.NewWorld(t).Start(t, rig.OnlyAdmin)
+	w := rig.NewWorld(t)
+	i := w.Start(t, rig.OnlyAdmin)
 	file := shopFile(t, "{name: applied, TO}")
-	i.Expect(t, exitDifferences, "apply --dry-run "+file, `"key"`, `"provider"`)
+	i.Expect(t, exitDifferences, "apply --dry-run "+file, `"auto"`, `"provider"`)
 	i.Expect(t, 0, "apply "+file)
 	wantChosen(t, i, "applied", passingHandler)
+	if w.Count(t, `SELECT count(*) FROM handler WHERE ordering = 'key'`) != 1 {
+		t.Error("0.5.0 would keep no order for the applied handler")
+	}
 
 	const to = " --source shop --to http://127.0.0.1:9/"
 	for name, c := range map[string]struct{ flags, want string }{
@@ -77,6 +81,11 @@ func TestDefaultsOfANewHandler(t *testing.T) {
 	i.Expect(t, 0, "handlers create later --ordering none"+to+"later")
 	i.Expect(t, 0, "handlers change later --ordering key", "The order is strict")
 	wantChosen(t, i, "later", strictHandler)
+	i.Expect(t, 0, "handlers change later --ordering auto")
+	wantChosen(t, i, "later", passingHandler)
+
+	i.Expect(t, 0, "handlers create patient --pass-rejected=false"+to+"patient", "The order is strict")
+	wantChosen(t, i, "patient", strings.Replace(strictHandler, "key", "auto", 1))
 }
 
 // Compose and Helm apply their file at each start, and the file is older than the defaults.

@@ -55,9 +55,14 @@ func TestOldDefaultsOfHandlers(t *testing.T) {
 		"handlers create alerts --source inboxd --format slack"+to,
 		"handlers create safe --source shop"+to)
 	i.Shell(t, "inboxd handlers create chosen --source shop"+to+oldSettings)
+	i.Shell(t, "inboxd sources create code --provider github --mock")
+	i.Shell(t, "inboxd handlers create beside --source shop --source code --ordering none"+to)
+	i.Shell(t, "inboxd handlers create wide --source code --ordering none"+to)
 
-	const passing = "--ordering key --when-parked skip --pass-rejected --pass-after 5s"
+	const passing = "--ordering auto --when-parked skip --pass-rejected --pass-after 5s"
 	found := safeguards(t, i)
+	rig.WantTexts(t, "the finding of beside", oldDefaults(found, "handler beside").Effect,
+		"entry: ordering: none, when_parked: block, pass_after: 45s.")
 	for name, want := range map[string]struct {
 		severity     client.FindingSeverity
 		flags, risky string // risky flags need a condition, and aren't in the command
@@ -68,8 +73,9 @@ func TestOldDefaultsOfHandlers(t *testing.T) {
 		"slow":   {client.SeverityNote, "", "--pass-after 5s"},
 		"till":   {client.SeverityNote, "", "--check-answer"},
 		"items":  {client.SeverityNote, "", "--body-form provider"},
-		"all":    {client.SeverityNote, "--pass-rejected --breaker-failures 10 --keep-answers", "--body-form provider"},
-		"alerts": {}, "safe": {}, "chosen": {},
+		"all":    {client.SeverityWarning, passing + " --breaker-failures 10 --keep-answers", "--body-form provider"},
+		"beside": {client.SeverityWarning, passing, ""},
+		"alerts": {}, "safe": {}, "chosen": {}, "wide": {},
 	} {
 		f := oldDefaults(found, "handler "+name)
 		change := "inboxd handlers change " + name + " "
@@ -217,7 +223,7 @@ func TestOrderIsSafeOnlyWithoutABacklog(t *testing.T) {
 
 	f := oldDefaults(safeguards(t, i), "handler books")
 	rig.WantTexts(t, "the finding", f.Effect, `"Ordering" only when the handler has no unfinished deliveries`)
-	rig.WantTexts(t, "the other command", f.OtherCommands[0].Command, "--ordering key")
+	rig.WantTexts(t, "the other command", f.OtherCommands[0].Command, "--ordering auto")
 	i.Expect(t, 1, "doctor --production", "only under the conditions above:\n    "+f.OtherCommands[0].Command)
 	if strings.Contains(f.Commands[0], "--ordering") {
 		t.Errorf("during a backlog, the safe command is %s", f.Commands[0])

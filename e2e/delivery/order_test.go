@@ -207,3 +207,52 @@ func TestDeletedHandler(t *testing.T) {
 	rig.Eventually(t, "the metric has all", func() bool { return i.Metric(t, "inboxd_orphans_discarded_total") == 6 })
 	w.CheckClean(t)
 }
+
+func TestDefaultOrderIsDecidedForEachSource(t *testing.T) {
+	t.Parallel()
+	w := rig.NewWorld(t)
+	i := w.Start(t)
+	for _, command := range []string{
+		"sources create shop --provider stripe --mock",
+		"sources create code --provider github --mock",
+		"sources create later --provider standard-webhooks --mock",
+		"handlers create one --pull --source shop --source later",
+		"handlers create two --pull --source shop --source code",
+		"handlers create all --pull --source '*'",
+		"handlers create named --pull --source '*' --ordering key",
+		`sources change later --settings '{"ordering_key": "{json:order}"}'`,
+	} {
+		i.Shell(t, "inboxd "+command)
+	}
+	body := rig.TempFile(t, `{"id": "evt_1", "type": "customer.subscription.updated", "order": 57,
+		"data": {"object": {"id": "sub_1"}}, "repository": {"id": 1, "full_name": "a/b"}}`)
+	for _, source := range []string{"shop", "code", "later"} {
+		i.Shell(t, "inboxd send "+source+" --file "+body)
+	}
+
+	wantLanes := func(when, want string) {
+		t.Helper()
+		var got string
+		err := w.Pool.QueryRow(t.Context(), `
+SELECT string_agg(h.name || ':' || s.name, ' ' ORDER BY h.name, s.name)
+FROM delivery AS d JOIN handler AS h ON h.id = d.handler_id JOIN source AS s ON s.id = d.source_id
+WHERE d.ordering_key IS NOT NULL`).Scan(&got)
+		if err != nil || got != want {
+			t.Errorf("%s, these deliveries have a lane: %q, %v, want %q", when, got, err, want)
+		}
+	}
+	const lanes = "all:later all:shop named:code named:later named:shop one:later one:shop two:shop"
+	wantLanes("on arrival", lanes)
+	i.Shell(t, "inboxd handlers create younger --pull --source '*' --since all")
+	rig.Eventually(t, "the stored messages are added", func() bool {
+		return w.Count(t, `SELECT count(*) FROM delivery`) == 13
+	})
+	wantLanes("after a replay", lanes+" younger:later younger:shop")
+
+	// 0.5.0 reads this column, and may change it.
+	if n := w.Count(t, `SELECT count(*) FROM handler WHERE (ordering = 'key') = (name IN ('one', 'named'))`); n != 5 {
+		t.Errorf("%d handlers have the ordering that 0.5.0 would give them, want 5", n)
+	}
+	w.Exec(t, `UPDATE handler SET ordering = 'none' WHERE name = 'one'`)
+	i.Expect(t, 0, "export", "ordering: auto", "ordering: key", "ordering: none")
+}

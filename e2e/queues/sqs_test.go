@@ -44,7 +44,7 @@ func TestSQSSettings(t *testing.T) {
 		{"sources change b --enabled", 2, "is read by the source a"},
 		{"apply -f " + file, 2, "is read by the source a"},
 		{"handlers create bus --source * --to arn:aws:sqs:eu-west-1:123456789012:orders", 2, right},
-		{"handlers create bus --source * --to " + fifo, 0, "in any order"},
+		{"handlers create bus --source * --ordering none --to " + fifo, 0, "in any order"},
 		{"handlers change bus --ordering key --to " + standard, 0, "a standard queue"},
 		{"sources create c --provider queue --queue " + standard, 0, "the source c reads a standard queue"},
 		{"handlers change bus --to " + fifo, 0, "the source c reads a standard queue"},

@@ -24,7 +24,7 @@ func TestNewURLEndsWaits(t *testing.T) {
 		"the defaults":     {},
 		"an order":         {"ordering": "key", "pass_rejected": true},
 		"a strict order":   {"ordering": "key", "pass_rejected": false},
-		"an open breaker":  {"breaker_failures": 1, "breaker_pause": "1h", "pass_rejected": false},
+		"an open breaker":  {"ordering": "none", "breaker_failures": 1, "breaker_pause": "1h", "pass_rejected": false},
 		"a change by file": nil,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -147,6 +147,9 @@ func (a advisor) AlsoUnsigned(source *inbox.Source) bool {
 	return a.catalog.Setup(source).AlsoUnsigned
 }
 
+// KeyFit returns the kind of a source's ordering key.
+func (a advisor) KeyFit(source *inbox.Source) inbox.KeyFit { return a.catalog.KeyFit(source) }
+
 // SeparatingKey returns the tenant key that would end the shared order of a source's tenants, or "".
 func (a advisor) SeparatingKey(source *inbox.Source) string {
 	return tenants.SeparatingKey(a.catalog, source)

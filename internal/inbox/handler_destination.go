@@ -19,12 +19,46 @@ func (h *Handler) Destination() []byte {
 			}
 		}
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", MaskURL(h.WholeURL(), nil), host, h.SignedURL))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", MaskURL(h.WholeURL(), nil), host, h.WholeSignedURL()))
 	return sum[:]
 }
 
 // WholeURL returns a handler's URL with its secrets. It must not be shown.
-func (h *Handler) WholeURL() string { return cmp.Or(h.SecretURL.Reveal(), h.URL) }
+func (h *Handler) WholeURL() string {
+	if !IsMaskedURL(h.URL) {
+		return h.URL // during a change, SecretURL is still the former URL
+	}
+	return cmp.Or(h.SecretURL.Reveal(), h.URL)
+}
+
+// WholeSignedURL returns SignedURL with the secrets of SecretSignedURL. It stays masked if those don't fit.
+func (h *Handler) WholeSignedURL() string {
+	if IsMaskedURL(h.SignedURL) {
+		if whole, ok := UnmaskURL(h.SignedURL, h.SecretSignedURL.Reveal(), nil); ok {
+			return whole
+		}
+	}
+	return h.SignedURL
+}
+
+// MaskSignedURL moves the secrets of SignedURL to SecretSignedURL. It often has the same path as URL.
+func (h *Handler) MaskSignedURL() {
+	whole := h.WholeSignedURL()
+	h.SignedURL = MaskHandlerURL(whole, nil)
+	h.SecretSignedURL = ""
+	if !IsMaskedURL(whole) && h.SignedURL != whole {
+		h.SecretSignedURL = Secret(whole)
+	}
+}
+
+// Place returns a handler's URL as MaskURL does, for comparisons: two random paths are two apps. It must not be shown.
+func (h *Handler) Place() string {
+	whole := h.WholeURL()
+	if MaskHandlerURL(whole, h.Credentials) != h.URL { // it is missing, can't be decrypted, or is that of alerts
+		return h.URL
+	}
+	return MaskURL(whole, h.Credentials)
+}
 
 // Twins finds the handlers that send the same messages to the same URL. It maps each such handler's name to that of
 // another. A paused handler has no twin, and neither has one that another replaces.

@@ -44,6 +44,9 @@ func (h *Handler) MissingSecrets() (fields []string) {
 	if h.SecretURL == MissingSecret && IsMaskedURL(h.URL) {
 		fields = append(fields, "url")
 	}
+	if IsMaskedURL(h.WholeSignedURL()) {
+		fields = append(fields, "signed_url")
+	}
 	if h.Credentials.Incomplete() {
 		fields = append(fields, "credentials")
 	}
@@ -101,6 +104,7 @@ var enteringFlags = map[string]string{
 	"access.password":   "--username USER --password-file FILE",
 	"queue":             "--queue URL",
 	"url":               "--to URL",
+	"signed_url":        "--signed-url URL",
 	SecretURLField:      "--to-file FILE",
 	"credentials":       "--credentials-file FILE",
 }

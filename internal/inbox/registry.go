@@ -180,7 +180,7 @@ type Handler struct {
 	Late              Late          // how to treat messages that arrive late; "" means LateIgnore
 	Breaker           Breaker
 	Ordering          Ordering
-	WhenParked        WhenParked // with OrderingKey: what happens to the messages behind a parked one
+	WhenParked        WhenParked // with an order: what happens to the messages behind a parked one
 	Paused            bool       // no deliveries are claimed; the backlog is kept
 	PauseReason       string     // why 0.4.7 or earlier paused the handler; "" if an operator paused it
 	CreatedAt         time.Time
@@ -214,6 +214,8 @@ type Handler struct {
 	// URL that the handler expects in the provider's signature, without a query. "" means URL.
 	AsProvider bool
 	SignedURL  string
+	// SecretSignedURL is to SignedURL what SecretURL is to URL.
+	SecretSignedURL Secret
 
 	// SecretGrants identifies the sources whose password or token the handler gets with AsProvider. The API sets it.
 	SecretGrants []string
@@ -262,7 +264,26 @@ type Ordering string
 const (
 	OrderingNone Ordering = "none" // no ordering; "" means the same
 	OrderingKey  Ordering = "key"  // messages with the same source and ordering key are delivered in order
+	OrderingAuto Ordering = "auto" // like OrderingKey, but only for the sources with a FittingKey
 )
+
+// KeyFit says whether a source's ordering key suits OrderingAuto.
+type KeyFit int
+
+// The kinds of key.
+const (
+	FittingKey KeyFit = iota // it names one object, or a service has chosen it for its outbox
+	WideKey                  // it may be a whole account or queue, so unrelated messages would wait for each other
+	NoKey
+)
+
+// HasOrder reports whether the handler may keep the order of any source.
+func (h *Handler) HasOrder() bool { return h.Ordering == OrderingKey || h.Ordering == OrderingAuto }
+
+// Orders reports whether the handler keeps the order of a source with such a key.
+func (h *Handler) Orders(fit KeyFit) bool {
+	return h.Ordering == OrderingKey || (h.Ordering == OrderingAuto && fit == FittingKey)
+}
 
 // WhenParked says what happens to the later messages of an ordering key when a delivery is parked.
 type WhenParked string

@@ -19,6 +19,8 @@ type Snapshot struct {
 	LookupValues func(*Source, *Message) []LookupValue
 	// Tenant is like LookupValues for a source's TenantKey.
 	Tenant func(*Source, *Message) string
+	// KeyFit returns the kind of a source's ordering key. If it is nil, every key fits.
+	KeyFit func(*Source) KeyFit
 	// Items implements ItemsOf. It may be nil.
 	Items func(sourceID int64) ItemReader
 

@@ -7,21 +7,27 @@ import (
 	"strings"
 )
 
-// MaskURL replaces each secret in the URL of a handler, a queue or a token endpoint with ***. c is the credentials
-// that are used with the URL, or nil.
-func MaskURL(text string, c *Credentials) string {
-	return replaceURLSecrets(text, c, func(string) string { return masked })
+// MaskURL replaces the secrets in the URL of a queue or a token endpoint with ***. c is the credentials that are used
+// with the URL, or nil. The result also identifies a handler's destination, because it keeps a random path.
+func MaskURL(text string, c *Credentials) string { return replaceURLSecrets(text, c, mask) }
+
+// MaskHandlerURL is MaskURL for showing a handler's URL. It also hides each segment of the path that looks random.
+func MaskHandlerURL(text string, c *Credentials) string {
+	return replaceSegments(MaskURL(text, c), mask)
 }
 
-// URLSecrets returns the parts of a URL that MaskURL hides, in both their encoded and decoded forms.
+func mask(string) string { return masked }
+
+// URLSecrets returns the parts of a URL that MaskHandlerURL hides, in both their encoded and decoded forms.
 func URLSecrets(text string, c *Credentials) (secrets []string) {
-	replaceURLSecrets(text, c, func(secret string) string {
+	note := func(secret string) string {
 		secrets = append(secrets, secret)
-		if decoded, err := url.QueryUnescape(secret); err == nil && decoded != secret {
+		if decoded := unescaped(secret); decoded != secret {
 			secrets = append(secrets, decoded)
 		}
-		return secret
-	})
+		return masked
+	}
+	replaceSegments(replaceURLSecrets(text, c, note), note)
 	return secrets
 }
 
@@ -34,7 +40,7 @@ func IsMaskedURL(text string) bool { return strings.Contains(text, masked) }
 func UnmaskURL(changed, whole string, c *Credentials) (string, bool) {
 	now := urlParts.FindStringSubmatch(changed)
 	was := urlParts.FindStringSubmatch(whole)
-	shown := urlParts.FindStringSubmatch(MaskURL(whole, c))
+	shown := urlParts.FindStringSubmatch(MaskHandlerURL(whole, c))
 	if now == nil || was == nil || shown == nil || !slices.Equal(now[1:4], shown[1:4]) {
 		return "", false
 	}
@@ -45,7 +51,7 @@ func UnmaskURL(changed, whole string, c *Credentials) (string, bool) {
 	if now[4] == shown[4] {
 		now[4] = was[4]
 	}
-	result += was[3] + now[4]
+	result += was[3] + unmaskSegments(now[4], was[4])
 	parameters := strings.Split(now[5], "&")
 	wasParameters := strings.Split(was[5], "&")
 	shownParameters := strings.Split(shown[5], "&")
@@ -58,6 +64,48 @@ func UnmaskURL(changed, whole string, c *Credentials) (string, bool) {
 		result += "?" + strings.Join(parameters, "&")
 	}
 	return result, !IsMaskedURL(result)
+}
+
+// unmaskSegments copies each random segment of the path whole to the same position of changed, if that is masked.
+func unmaskSegments(changed, whole string) string {
+	segments := strings.Split(changed, "/")
+	for i, was := range strings.Split(whole, "/") {
+		if i < len(segments) && segments[i] == replaceSegment(was, mask) {
+			segments[i] = was
+		}
+	}
+	return strings.Join(segments, "/")
+}
+
+// replaceSegments replaces the random segments in the path of a web URL.
+func replaceSegments(text string, replace func(secret string) string) string {
+	at := urlParts.FindStringSubmatchIndex(text)
+	if at == nil || !isWebScheme(text[:at[3]]) {
+		return text
+	}
+	segments := strings.Split(text[at[8]:at[9]], "/")
+	for i, segment := range segments {
+		segments[i] = replaceSegment(segment, replace)
+	}
+	return text[:at[8]] + strings.Join(segments, "/") + text[at[9]:]
+}
+
+// replaceSegment keeps {type}, because Handler.TypeInURL needs it in the masked URL too.
+func replaceSegment(segment string, replace func(secret string) string) string {
+	parts := strings.Split(segment, "{type}")
+	for i, part := range parts {
+		if decoded := unescaped(part); looksRandom(decoded) || longToken.MatchString(decoded) {
+			parts[i] = replace(part)
+		}
+	}
+	return strings.Join(parts, "{type}")
+}
+
+// longToken matches the generated tokens that looksRandom takes for words by chance, such as some of our path tokens.
+var longToken = regexp.MustCompile(`[A-Z0-9]{20}|[a-z0-9]{24}`)
+
+func isWebScheme(scheme string) bool {
+	return strings.EqualFold(scheme, "http") || strings.EqualFold(scheme, "https")
 }
 
 // urlParts splits any text of the form scheme://[user@]hosts[/path][?query]. net/url supports only one host.
@@ -74,7 +122,7 @@ func replaceURLSecrets(text string, c *Credentials, replace func(secret string) 
 	host := part(3)
 	path := part(4)
 	query := part(5)
-	isWeb := scheme == "http" || scheme == "https"
+	isWeb := isWebScheme(scheme)
 	// NATS clients treat a user without a password as a token.
 	isToken := strings.HasPrefix(scheme, "nats") && (c == nil || (c.Basic == nil && c.Sealed == ""))
 	result := part(1) + "://"

@@ -1,6 +1,11 @@
 package inbox
 
-import "testing"
+import (
+	"crypto/rand"
+	"slices"
+	"testing"
+	"testing/cryptotest"
+)
 
 func TestMaskURL(t *testing.T) {
 	password := &Credentials{Basic: &BasicCredential{Password: "a"}}
@@ -39,5 +44,57 @@ func TestMaskURL(t *testing.T) {
 		if got != tt.want || MaskURL(got, tt.credentials) != got || IsMaskedURL(got) != (got != tt.url) {
 			t.Errorf("MaskURL(%q) = %q, want %q", tt.url, got, tt.want)
 		}
+	}
+}
+
+func TestMaskHandlerURL(t *testing.T) {
+	const host, id = "https://a.example", "3f6c1a9e-52b7-4d08-9c41-e7a2b85d60f3"
+	for path, want := range map[string]string{ // a want of "" means unchanged
+		"/webhook/" + id:                      "/webhook/***",
+		"/" + id + "/in?code=abc&tenant=a":    "/***/in?code=***&tenant=a",
+		"/" + id + "-{type}/{type}":           "/***{type}/{type}",
+		"/hooks/Zq7Rk2mXw9Lp4Tv8/":            "/hooks/***/",
+		"/in/door/ABOKEMUTA2NIRAVOLE3SUPATIK": "/in/door/***",
+
+		"/webhooks/stripe": "", "/api/v2/orders-2024": "", "/wc-api/WC_Gateway_Stripe": "", "/123456789012/orders.fifo": "",
+		"/wp-json/wc/v3/index.php": "", "/api/HttpTrigger1": "", "/%E8%AE%A2%E5%8D%95%E9%80%9A%E7%9F%A5": "", "": "",
+	} {
+		if want == "" {
+			want = path
+		}
+		got := MaskHandlerURL(host+path, nil)
+		whole, _ := UnmaskURL(got, host+path, nil)
+		if got != host+want || MaskHandlerURL(got, nil) != got || whole != host+path {
+			t.Errorf("MaskHandlerURL(%q) = %q, which unmasks to %q; want %q", path, got, whole, want)
+		}
+	}
+
+	const queue = "sqs://eu-central-1/123456789012/orders-" + id
+	if got := MaskHandlerURL(queue, nil); got != queue {
+		t.Errorf("MaskHandlerURL(%q) = %q", queue, got)
+	}
+
+	cryptotest.SetGlobalRandom(t, 1)
+	for range 1000 {
+		token := rand.Text() // as a source's path token
+		if !slices.Contains(URLSecrets(host+"/in/door/"+token, nil), token) {
+			t.Errorf("the path token %s isn't a secret", token)
+		}
+	}
+}
+
+// A backlog's signature is bound to the destination that an earlier release has computed.
+func TestRandomPathIsPartOfTheDestination(t *testing.T) {
+	const whole = "https://a.example/Zq7Rk2mXw9Lp4Tv8"
+	earlier := &Handler{URL: whole, SignedURL: whole}
+	h := &Handler{URL: MaskHandlerURL(whole, nil), SecretURL: whole, SignedURL: whole}
+	h.MaskSignedURL()
+	other := *h
+	other.SecretURL += "x"
+	if !slices.Equal(h.Destination(), earlier.Destination()) || slices.Equal(h.Destination(), other.Destination()) {
+		t.Error("the destination doesn't follow the path")
+	}
+	if h.Place() != whole {
+		t.Errorf("Place = %q, want %q", h.Place(), whole)
 	}
 }

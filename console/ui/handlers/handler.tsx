@@ -91,7 +91,7 @@ function Sections({ name, query, me, handler }: Props & { handler: Loaded<Schema
           <Causes list={parked} me={me} open={setAsk} secondary />
         </section>
       )}
-      {h.ordering === 'key' ? <BlockedKeys name={name} /> : null}
+      {h.ordering !== 'none' ? <BlockedKeys name={name} /> : null}
       {h.tenant_rate === undefined ? null : <WaitingTenants name={name} me={me} />}
       <Failures list={failed} />
     </>

@@ -40,7 +40,7 @@ const common = (h: Handler): HandlerSetting[] => [
     field: 'ordering',
     label: 'Ordering',
     hint: 'whether messages of an ordering key are sent one at a time',
-    choices: { none: 'none', key: 'by ordering key' }
+    choices: { auto: 'automatic, where the key fits', none: 'none', key: 'by ordering key' }
   }
 ]
 
@@ -126,7 +126,7 @@ const advanced = (h: Handler): HandlerSetting[] => [
     label: 'When a delivery is parked',
     hint: 'whether later messages of its ordering key wait',
     choices: { block: 'later messages wait', skip: 'later messages continue' },
-    irrelevant: h.ordering !== 'key'
+    irrelevant: h.ordering === 'none'
   },
   {
     field: 'pass_rejected',
@@ -138,7 +138,7 @@ const advanced = (h: Handler): HandlerSetting[] => [
     field: 'pass_after',
     label: 'Pass after',
     hint: 'how long later messages wait after the app has rejected one, from 1s to 45s',
-    irrelevant: h.ordering !== 'key' || !h.pass_rejected
+    irrelevant: h.ordering === 'none' || !h.pass_rejected
   },
   {
     field: 'late',

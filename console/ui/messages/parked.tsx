@@ -108,7 +108,7 @@ export function Parked({ query, me }: { query: URLSearchParams; me: Me }): JSX.E
                 <LatestError handler={name} />
               </p>
             )}
-            {h?.ordering === 'key' ? <BlockedKeys name={name} /> : null}
+            {h && h.ordering !== 'none' ? <BlockedKeys name={name} /> : null}
           </section>
         )
       })}

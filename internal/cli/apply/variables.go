@@ -40,7 +40,7 @@ func masksIn(value string) int {
 // expandedFields lists the fields whose secrets are from variables. A URL can have a further one in the file.
 func expandedFields(expansions map[string]configfile.Expansion) (paths []string) {
 	for _, path := range slices.Sorted(maps.Keys(expansions)) {
-		if written := expansions[path].Written; inbox.MaskURL(written, nil) == written {
+		if written := expansions[path].Written; inbox.MaskHandlerURL(written, nil) == written {
 			paths = append(paths, path)
 		}
 	}

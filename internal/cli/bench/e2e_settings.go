@@ -33,6 +33,7 @@ func (k e2eKind) registered(catalog *providers.Catalog, variant string) (*inbox.
 		source.LookupKeys = catalog.SheetLookupKeys(source) // see writeBareSheet
 		h.AsProvider = k.setUp == connectSetUp
 		defaults.Handler(catalog, h, []*inbox.Source{source}, nil)
+		h.Ordering = inbox.OrderingKey // the same for this source, and each release reads it
 		return source, h
 	}
 

@@ -171,7 +171,7 @@ func parseLocalURL(text string) (*url.URL, error) {
 
 // displayURL returns a URL without the parts that may contain secrets, because other operators see it.
 func displayURL(u *url.URL) string {
-	return inbox.MaskURL((&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String(), nil)
+	return inbox.MaskHandlerURL((&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String(), nil)
 }
 
 // summary describes a listener that has just started.

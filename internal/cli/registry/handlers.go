@@ -128,8 +128,8 @@ type handlerFlags struct {
 	MaxAge            *string  `placeholder:"D" help:"Stop retrying a message that is older than this, and park it for an operator; 0s means no limit."`
 	PermanentStatuses []int    `name:"permanent-status" placeholder:"N" help:"HTTP status codes that count as permanent failures. The delivery is parked for an operator instead of retried."`
 	Late              *string  `placeholder:"HOW" enum:"ignore,mark,hold" help:"What to do with a message whose event is older than an already delivered event with the same ordering key: ignore delivers it normally, mark adds the header inbox-late, hold parks it for an operator."`
-	Ordering          *string  `placeholder:"HOW" enum:"none,key" help:"Delivery order: key delivers messages with the same ordering key one at a time, in the order received; none guarantees no order."`
-	WhenParked        *string  `placeholder:"HOW" enum:"block,skip" help:"With --ordering key, what happens to later messages with the same key when a delivery is parked: block makes them wait, skip delivers them anyway."`
+	Ordering          *string  `placeholder:"HOW" enum:"auto,none,key" help:"Delivery order: key delivers messages with the same ordering key one at a time, in the order received; auto does that for each source whose key names one object; none guarantees no order."`
+	WhenParked        *string  `placeholder:"HOW" enum:"block,skip" help:"With an order, what happens to later messages with the same key when a delivery is parked: block makes them wait, skip delivers them anyway."`
 	PassRejected      *bool    `help:"Let later messages pass one that keeps failing. Retry early after a recovery."`
 	PassAfter         *string  `placeholder:"D" help:"With --pass-rejected, how long later messages wait after the app has rejected one, from 1s to 45s."`
 	BreakerFailures   *int     `placeholder:"N" help:"Open the circuit breaker after this many failures; 0 disables it. While it is open, deliveries wait and only occasional trial attempts are sent."`
@@ -204,6 +204,8 @@ func (cmd *handlersCreate) Run(ctx context.Context, c *cli.IO, api *client.Clien
 		}
 		if created.Handler.Ordering == "key" {
 			fmt.Fprintln(w, "\nThe handler keeps order: it gets the events of one ordering key one at a time.")
+		} else if created.Handler.Ordering == "auto" {
+			fmt.Fprintln(w, "\nIf a source's ordering key names one object, the handler gets its events one at a time.")
 		}
 		fmt.Fprintf(w, "\nSigning secret (shown only once): %s\n", created.Secret)
 		if created.Handler.Pull != nil {

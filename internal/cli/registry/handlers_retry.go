@@ -72,7 +72,7 @@ func (cmd *handlerCommand) retryWhilePaused(
 	ctx context.Context, c *cli.IO, api *client.Client, reason *string,
 ) *client.Job {
 	h, err := client.Read[client.HandlerView](api.GetHandler(ctx, cmd.Name))
-	if err != nil || !h.Paused || string(h.Ordering) != string(inbox.OrderingKey) {
+	if err != nil || !h.Paused || string(h.Ordering) == string(inbox.OrderingNone) {
 		return nil
 	}
 	job, err := cmd.startRetry(ctx, c, api, reason)

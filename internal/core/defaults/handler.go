@@ -97,16 +97,14 @@ func Handler(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Sour
 	fill(named, settingBodyForm, &h.BodyForm, inbox.BodyFormProvider)
 	fill(named, settingKeepAnswers, &h.KeepAnswers, h.Kind() == inbox.HandlerHTTP)
 
-	chosen := orderFor(catalog, h, sources, named)
+	chosen := orderFor(h, sources, named)
 	namesRetries := named.oneOf(scheduleSettings) || named.Breaker(h)
-	retriesAsNamed := namesRetries && chosen == noOrder
+	fill(named, settingOrdering, &h.Ordering, chosen.ordering)
+	retriesAsNamed := namesRetries && !mayOrder(catalog, h, sources)
 	if retriesAsNamed {
 		chosen.passRejected = false // there is nothing to pass, so the named settings can keep their meaning
 	}
-	fill(named, settingOrdering, &h.Ordering, chosen.ordering)
-	fill(named, settingWhenParked, &h.WhenParked, chosen.whenParked)
-	fill(named, settingPassRejected, &h.PassRejected, chosen.passRejected)
-	fill(named, settingPassAfter, &h.PassAfter, chosen.passAfter)
+	chosen.fill(h, named)
 
 	failures := breakerFor(h)
 	if retriesAsNamed && named.Breaker(h) && !h.Pull {
@@ -137,8 +135,7 @@ func KeepHandler(h, stored *inbox.Handler, named Named) {
 	}
 }
 
-// ChangedHandler gives a setting that a change turns on the meaning that it has in a new handler. Otherwise a default
-// that nobody has named would let messages pass each other in an order that the user has asked for.
+// ChangedHandler gives a setting that a change turns on the meaning that it has in a new handler.
 func ChangedHandler(h, before *inbox.Handler, named Named) {
 	getsFewRetries := hasFewRetries(h) && !hasFewRetries(before)
 	if named[settingConcurrency] || getsFewRetries {
@@ -152,13 +149,26 @@ func ChangedHandler(h, before *inbox.Handler, named Named) {
 	if h.AsProvider && !before.AsProvider {
 		fill(named, settingCheckAnswer, &h.CheckAnswer, true)
 	}
+}
 
-	getsOrder := h.Ordering == inbox.OrderingKey && before.Ordering != inbox.OrderingKey
-	if getsOrder && h.PassRejected && !named[settingPassRejected] {
-		h.PassRejected = false
-		if h.Breaker.Failures == breakerFailures {
-			fill(named, settingBreakerFailures, &h.Breaker.Failures, breakerFor(h))
-		}
+// ChangedOrder is like ChangedHandler for the order. Otherwise a default that nobody has named would let messages pass
+// each other in an order that the user has asked for. The sources matter only if the change names the ordering.
+func ChangedOrder(h, before *inbox.Handler, sources []*inbox.Source, named Named) {
+	isAuto := h.Ordering == inbox.OrderingAuto
+	getsOrder := h.HasOrder() && h.Ordering != before.Ordering
+	stopsPassing := isAuto && before.PassRejected && !h.PassRejected
+	hadDefaults := before.SafeDefaults || before.Ordering == inbox.OrderingAuto // otherwise all its settings were named
+	switch {
+	case getsOrder && (isAuto || hadDefaults):
+		orderFor(h, sources, named).fill(h, named)
+	case stopsPassing:
+		strictOrder.fill(h, named)
+	default:
+		return
+	}
+
+	if h.PassRejected != before.PassRejected && before.Breaker.Failures == breakerFor(before) {
+		fill(named, settingBreakerFailures, &h.Breaker.Failures, breakerFor(h))
 	}
 }
 
@@ -186,9 +196,57 @@ type order struct {
 
 var (
 	noOrder      = order{inbox.OrderingNone, inbox.WhenParkedBlock, true, retries.Grace}
-	passingOrder = order{inbox.OrderingKey, inbox.WhenParkedSkip, true, PassAfter}
-	strictOrder  = order{inbox.OrderingKey, inbox.WhenParkedBlock, false, retries.Grace}
+	passingOrder = order{inbox.OrderingAuto, inbox.WhenParkedSkip, true, PassAfter}
+	strictOrder  = order{inbox.OrderingAuto, inbox.WhenParkedBlock, false, retries.Grace}
 )
+
+// fill sets the settings that go with the ordering.
+func (o order) fill(h *inbox.Handler, named Named) {
+	fill(named, settingWhenParked, &h.WhenParked, o.whenParked)
+	fill(named, settingPassRejected, &h.PassRejected, o.passRejected)
+	fill(named, settingPassAfter, &h.PassAfter, o.passAfter)
+}
+
+func orderFor(h *inbox.Handler, sources []*inbox.Source, named Named) order {
+	hasOrder := canKeepOrder(h)
+	if named[settingOrdering] {
+		hasOrder = h.HasOrder()
+	}
+
+	namesKey := named[settingOrdering] && h.Ordering == inbox.OrderingKey
+	asksToBlock := named[settingWhenParked] && h.WhenParked == inbox.WhenParkedBlock
+	refusesPassing := named[settingPassRejected] && !h.PassRejected
+	namesOutbox := slices.ContainsFunc(sources, func(s *inbox.Source) bool {
+		return s.Kind() == inbox.SourceOutbox && slices.Contains(h.Sources, s.Name)
+	})
+	switch {
+	case !hasOrder:
+		return noOrder
+	case namesKey, asksToBlock, refusesPassing, namesOutbox:
+		return strictOrder
+	}
+	return passingOrder
+}
+
+// canKeepOrder reports whether an order would be of use behind the handler. A worker that comes once a day would get
+// only the first message of each key, and a standard queue of SQS hands its messages out in any order.
+func canKeepOrder(h *inbox.Handler) bool {
+	if address, isSQS := sqsurl.Of(h.URL); isSQS {
+		return address.FIFO()
+	}
+	return h.PullEvery == 0
+}
+
+// HasKey reports whether one of the handler's sources has such a key. * includes future sources, so it has any.
+func HasKey(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source, fit inbox.KeyFit) bool {
+	return slices.Contains(h.Sources, "*") || slices.ContainsFunc(sources, func(s *inbox.Source) bool {
+		return h.SubscribesTo(s.Name) && catalog.KeyFit(s) == fit
+	})
+}
+
+func mayOrder(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) bool {
+	return h.Ordering == inbox.OrderingKey || (h.HasOrder() && HasKey(catalog, h, sources, inbox.FittingKey))
+}
 
 // Order is the kind of order that a handler keeps.
 type Order int
@@ -198,13 +256,16 @@ const (
 	Unordered Order = iota
 	Passing         // later messages can pass one that is rejected or parked
 	Strict
+	Wide // it includes a source whose key doesn't fit
 )
 
-// OrderOf returns the order that a handler keeps.
-func OrderOf(h *inbox.Handler) Order {
+// OrderOf returns the order that a handler keeps with its present sources.
+func OrderOf(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) Order {
 	switch {
-	case h.Ordering != inbox.OrderingKey:
+	case !mayOrder(catalog, h, sources):
 		return Unordered
+	case h.Orders(inbox.WideKey) && HasKey(catalog, h, sources, inbox.WideKey):
+		return Wide
 	case h.PassRejected || h.WhenParked == inbox.WhenParkedSkip:
 		return Passing
 	}
@@ -218,68 +279,5 @@ func DefaultOrder(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox
 	}
 	fresh := *h
 	Handler(catalog, &fresh, sources, nil)
-	return OrderOf(&fresh)
-}
-
-func orderFor(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source, named Named) order {
-	if named[settingOrdering] {
-		if h.Ordering == inbox.OrderingKey {
-			return strictOrder
-		}
-		return noOrder
-	}
-
-	if !canKeepOrder(h) || slices.Contains(h.Sources, "*") {
-		return noOrder
-	}
-
-	found := keysOf(catalog, h, sources)
-	asksToBlock := named[settingWhenParked] && h.WhenParked == inbox.WhenParkedBlock
-	refusesPassing := named[settingPassRejected] && !h.PassRejected
-	switch {
-	case found.tooWide:
-		return noOrder // the order is the handler's, so it would apply to that source too
-	case found.outbox:
-		return strictOrder
-	case refusesPassing:
-		return noOrder // a rejected webhook would block its key for a day, which nobody has asked for
-	case found.fitting && asksToBlock:
-		return strictOrder
-	case found.fitting:
-		return passingOrder
-	}
-	return noOrder
-}
-
-// canKeepOrder reports whether an order would be of use behind the handler. A worker that comes once a day would get
-// only the first message of each key, and a standard queue of SQS hands its messages out in any order.
-func canKeepOrder(h *inbox.Handler) bool {
-	if address, isSQS := sqsurl.Of(h.URL); isSQS {
-		return address.FIFO()
-	}
-	return h.PullEvery == 0
-}
-
-// orderingKeys says which kinds of key a handler's sources have. A message without a key waits for nothing.
-type orderingKeys struct {
-	outbox  bool // a service has chosen the key, and expects its order
-	fitting bool // the key of webhooks names an object
-	tooWide bool // the key may be a whole account or queue, so unrelated messages would wait for each other
-}
-
-func keysOf(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) (found orderingKeys) {
-	for _, source := range sources {
-		switch {
-		case !h.SubscribesTo(source.Name):
-		case source.Kind() == inbox.SourceOutbox:
-			found.outbox = true
-		case source.Kind() == inbox.SourceQueue:
-			found.tooWide = true
-		case catalog != nil && source.TakesRequests():
-			hasKey, spans := catalog.OrderingKey(source)
-			found.fitting = found.fitting || hasKey
-			found.tooWide = found.tooWide || (hasKey && spans != "")
-		}
-	}
-	return found
+	return OrderOf(catalog, &fresh, sources)
 }

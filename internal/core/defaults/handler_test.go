@@ -27,8 +27,9 @@ func namedSettings(names string) defaults.Named {
 func TestOrderOfANewHandler(t *testing.T) {
 	t.Parallel()
 	const (
-		passing = "key skip true 5s 10"
-		strict  = "key block false 45s 0"
+		passing = "auto skip true 5s 10"
+		strict  = "auto block false 45s 0"
+		asNamed = "auto skip false 5s 0"
 		none    = "none block true 45s 10"
 		bare    = "none block false 45s 0"
 	)
@@ -53,43 +54,49 @@ func TestOrderOfANewHandler(t *testing.T) {
 		want           string
 	}{
 		"webhooks with a key":         {sources: "shop", want: passing},
-		"webhooks without a key":      {sources: "keyless", want: none},
-		"one source has no key":       {sources: "shop keyless", want: passing},
-		"a key for the whole account": {sources: "account", want: none},
-		"one source has such a key":   {sources: "shop account", want: none},
-		"the items of an account":     {sources: "items", want: passing},
-		"the source's own key":        {sources: "own", want: passing},
+		"webhooks without a key":      {sources: "keyless", want: passing},
+		"a key for the whole account": {sources: "account", want: passing},
+		"one source has such a key":   {sources: "shop account", want: passing},
 		"an outbox":                   {sources: "outbox", want: strict},
 		"an outbox and webhooks":      {sources: "shop outbox", want: strict},
-		"a queue":                     {sources: "queue", want: none},
-		"a queue and an outbox":       {sources: "queue outbox", want: none},
-		"all sources":                 {sources: "* shop", want: none},
+		"a queue":                     {sources: "queue", want: passing},
+		"a queue and an outbox":       {sources: "queue outbox", want: strict},
+		"all sources":                 {sources: "*", want: passing},
+		"all sources and an outbox":   {sources: "* outbox", want: strict},
+		"retries, an account":         {sources: "account", named: "max_retry_count", want: asNamed},
+		"retries, its items":          {sources: "items", named: "max_retry_count", want: passing},
+		"retries, an own key":         {sources: "own", named: "max_retry_count", want: passing},
+		"retries, a queue":            {sources: "queue", named: "max_retry_count", want: asNamed},
+		"retries, all sources":        {sources: "*", named: "max_retry_count", want: passing},
+		"auto by name":                {"shop", "ordering", func(h *handler) { h.Ordering = inbox.OrderingAuto }, passing},
 		"only notices":                {sources: "inboxd", want: bare},
 		"a queue as the target":       {"shop", "", func(h *handler) { h.URL = "nats://broker/paid" }, passing},
 		"a standard queue of SQS":     {"outbox", "", func(h *handler) { h.URL = sqs }, none},
 		"a FIFO queue of SQS":         {"shop", "", func(h *handler) { h.URL = sqs + ".fifo" }, passing},
 		"a function":                  {"shop", "", func(h *handler) { h.URL = "func:books" }, passing},
-		"workers":                     {"shop", "", func(h *handler) { h.Pull = true }, "key skip true 5s 0"},
+		"workers":                     {"shop", "", func(h *handler) { h.Pull = true }, "auto skip true 5s 0"},
 		"workers that come daily": {
 			"shop", "", func(h *handler) { h.Pull, h.PullEvery = true, 24*time.Hour }, "none block true 45s 0",
 		},
-		"a named order":               {"shop", "ordering", func(h *handler) { h.Ordering = inbox.OrderingKey }, strict},
+		"a named order": {
+			"shop", "ordering", func(h *handler) { h.Ordering = inbox.OrderingKey }, "key block false 45s 0",
+		},
 		"no order by name":            {sources: "outbox", named: "ordering", want: none},
 		"block by name":               {sources: "shop", named: "when_parked", want: strict},
-		"no passing by name":          {sources: "shop", named: "pass_rejected", want: bare},
+		"no passing by name":          {sources: "shop", named: "pass_rejected", want: strict},
 		"an outbox, no passing":       {sources: "outbox", named: "pass_rejected", want: strict},
-		"retries, no order":           {sources: "keyless", named: "max_retry_count", want: bare},
+		"retries, no order":           {sources: "keyless", named: "max_retry_count", want: asNamed},
 		"a backoff, no order by name": {sources: "shop", named: "ordering backoff_base", want: bare},
 		"retries, the default order":  {sources: "shop", named: "max_retry_count backoff_cap", want: passing},
-		"a breaker's pause, no order": {sources: "keyless", named: "breaker_pause", want: "none block false 45s 10"},
-		"no breaker, no order":        {sources: "keyless", named: "breaker_failures", want: "none block true 45s 0"},
-		"retries and rising slots":    {"keyless", "max_retry_count", func(h *handler) { h.MaxConcurrency = 50 }, bare},
-		"no breaker by name":          {sources: "shop", named: "breaker_failures", want: "key skip true 5s 0"},
+		"a breaker's pause, no order": {sources: "keyless", named: "breaker_pause", want: "auto skip false 5s 10"},
+		"no breaker, no order":        {sources: "keyless", named: "breaker_failures", want: "auto skip true 5s 0"},
+		"retries and rising slots":    {"keyless", "max_retry_count", func(h *handler) { h.MaxConcurrency = 50 }, asNamed},
+		"no breaker by name":          {sources: "shop", named: "breaker_failures", want: "auto skip true 5s 0"},
 		"a breaker, no order": {
-			"keyless", "breaker_failures", func(h *handler) { h.Breaker.Failures = 3 }, "none block false 45s 3",
+			"keyless", "breaker_failures", func(h *handler) { h.Breaker.Failures = 3 }, "auto skip false 5s 3",
 		},
 		"a breaker, an outbox": {
-			"outbox", "breaker_failures", func(h *handler) { h.Breaker.Failures = 3 }, "key block false 45s 3",
+			"outbox", "breaker_failures", func(h *handler) { h.Breaker.Failures = 3 }, "auto block false 45s 3",
 		},
 	} {
 		h := defaults.NewHandler("app")
@@ -105,26 +112,32 @@ func TestOrderOfANewHandler(t *testing.T) {
 	}
 }
 
-func TestOrderThatIsTurnedOnLaterIsStrict(t *testing.T) {
+func TestOrderAfterAChange(t *testing.T) {
 	t.Parallel()
+	const auto, key, none = inbox.OrderingAuto, inbox.OrderingKey, inbox.OrderingNone
 	for name, c := range map[string]struct {
-		isNew          bool
-		maxConcurrency int
-		named, want    string
+		isOld       bool
+		from, to    inbox.Ordering
+		passes      bool
+		named, want string
 	}{
-		"a new handler":        {true, 0, "ordering", "key block false 45s 0"},
-		"passing is named":     {true, 0, "ordering pass_rejected", "key block true 45s 10"},
-		"its slots rise":       {true, 50, "ordering", "key block false 45s 0"},
-		"from an earlier time": {false, 0, "ordering", "key block true 45s 10"},
+		"key is turned on":     {false, none, key, true, "ordering", "key block false 45s 0"},
+		"key instead of auto":  {false, auto, key, true, "ordering", "key block false 45s 0"},
+		"passing is named":     {false, none, key, true, "ordering pass_rejected", "key block true 45s 10"},
+		"from an earlier time": {true, none, key, true, "ordering", "key block true 45s 10"},
+		"auto is turned on":    {true, none, auto, true, "ordering", "auto skip true 5s 10"},
+		"auto instead of key":  {false, key, auto, false, "ordering", "auto skip true 5s 10"},
+		"passing is ended":     {false, auto, auto, false, "pass_rejected", "auto block false 45s 0"},
 	} {
 		before := defaults.NewHandler("app")
-		defaults.Handler(nil, before, nil, nil)
-		before.MaxConcurrency = c.maxConcurrency
-		before.SafeDefaults = c.isNew
+		before.Ordering = c.from
+		defaults.Handler(nil, before, nil, namedSettings("ordering"))
+		before.SafeDefaults = !c.isOld
 
 		h := *before
-		h.Ordering = inbox.OrderingKey
-		defaults.ChangedHandler(&h, before, namedSettings(c.named))
+		h.Ordering = c.to
+		h.PassRejected = c.passes
+		defaults.ChangedOrder(&h, before, nil, namedSettings(c.named))
 		if got := orderAndBreaker(&h); got != c.want {
 			t.Errorf("%s: the settings are %q, want %q", name, got, c.want)
 		}

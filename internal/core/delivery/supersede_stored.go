@@ -37,7 +37,7 @@ CROSS JOIN LATERAL (
 ) AS m`
 
 	readStates = `
-SELECT h.id, h.ordering = 'key',
+SELECT h.id, CASE h.ordering WHEN h.auto_ordering THEN 'auto' ELSE h.ordering END,
        EXISTS (SELECT FROM delivery WHERE id = m.id AND handler_id = h.id OFFSET 0)
            OR EXISTS (SELECT FROM outcome WHERE id = m.id AND handler_id = h.id OFFSET 0),
        m.id, m.received_at, m.event_time, m.source_id, m.message_type, m.ordering_key, coalesce(m.tenant, ''),
@@ -78,21 +78,19 @@ func (s *Store) statesOf(ctx context.Context, conn pg.Conn, deliveries []Ref) ([
 	}
 
 	var (
-		states       []storedState
-		m            inbox.Message
-		handler      int64
-		ordered, had bool
+		states []storedState
+		m      inbox.Message
+		h      inbox.Handler
+		had    bool
 	)
 	rows, _ := conn.Query(ctx, readStates, pg.Planned, messageArgs(deliveries))
 	_, err := pgx.ForEachRow(rows, []any{
-		&handler, &ordered, &had, &m.ID, &m.ReceivedAt, pg.Nullable(&m.EventTime), &m.SourceID, &m.MessageType,
+		&h.ID, &h.Ordering, &had, &m.ID, &m.ReceivedAt, pg.Nullable(&m.EventTime), &m.SourceID, &m.MessageType,
 		&m.OrderingKey, &m.Tenant, &m.ContentType, (*[]byte)(&m.Headers), &m.Body,
 	}, func() error {
-		id := ObjectID{handler, m.SourceID, s.Keys.StateKey(&m)}
+		id := ObjectID{h.ID, m.SourceID, s.Keys.StateKey(&m)}
 		st := storedState{ObjectID: id, id: m.ID, receivedAt: m.ReceivedAt, eventAt: m.EventTime, had: had}
-		if ordered {
-			st.lane = s.Keys.LaneKey(&m)
-		}
+		st.lane = s.Keys.LaneAt(&h, &m)
 
 		if st.key != "" && !m.Headers.IsErased() {
 			states = append(states, st)

@@ -44,3 +44,6 @@ func SettingArgs(settings []inbox.Setting) pgx.StrictNamedArgs {
 	}
 	return args
 }
+
+// HasOrder is inbox.Handler.HasOrder for a handler h. The ordering is auto if both columns have the same value.
+const HasOrder = `h.ordering IN ('key', h.auto_ordering)`

@@ -18,9 +18,9 @@ const checkTime = 10 * time.Second
 
 // OfReplay returns the risks of a replay to these handlers. The app may have got newer events in any way, even before
 // the handler existed, so each handler that keeps order is at risk.
-func OfReplay(handlers []*inbox.Handler) (r inbox.Risks) {
+func OfReplay(snapshot *inbox.Snapshot, handlers []*inbox.Handler) (r inbox.Risks) {
 	for _, h := range handlers {
-		if h.Ordering == inbox.OrderingKey {
+		if snapshot.OrdersAny(h) {
 			r.MayOverwrite = append(r.MayOverwrite, h.Name)
 		}
 	}
@@ -35,8 +35,8 @@ func IsUnsigned(h *inbox.Handler, m *inbox.MessageState) bool {
 }
 
 // OfUncheckedRetry assumes the worst of a retry at these handlers.
-func OfUncheckedRetry(handlers []*inbox.Handler) inbox.Risks {
-	r := OfReplay(handlers)
+func OfUncheckedRetry(snapshot *inbox.Snapshot, handlers []*inbox.Handler) inbox.Risks {
+	r := OfReplay(snapshot, handlers)
 	r.MayRepeat = make(map[string][]inbox.RepeatCause)
 	for _, h := range handlers {
 		r.MayRepeat[h.Name] = []inbox.RepeatCause{inbox.RepeatUnchecked}
@@ -79,7 +79,7 @@ WITH failed AS MATERIALIZED (
 SELECT h.name,
        EXISTS (SELECT FROM attempts WHERE handler_id = h.id AND class = 'timeout'),
        EXISTS (SELECT FROM attempts WHERE handler_id = h.id AND status = 200),
-       h.ordering = 'key' AND EXISTS (
+       ` + pg.HasOrder + ` AND EXISTS (
            SELECT FROM unnest(o.ids, o.times, o.sources, o.keys) AS d (id, received_at, source_id, ordering_key)
            CROSS JOIN LATERAL (
                SELECT ordering_key, tenant FROM inbox_message WHERE (id, received_at) = (d.id, d.received_at) LIMIT 1
@@ -107,7 +107,7 @@ ORDER BY h.name`
 
 // OfRetry returns the risks of retrying failed or parked deliveries. handlers are those of the deliveries.
 func OfRetry(
-	ctx context.Context, conn pg.Conn, handlers []*inbox.Handler, failed []inbox.DeliveryID,
+	ctx context.Context, conn pg.Conn, snapshot *inbox.Snapshot, handlers []*inbox.Handler, failed []inbox.DeliveryID,
 ) (inbox.Risks, error) {
 	if len(failed) == 0 {
 		return inbox.Risks{}, nil
@@ -143,7 +143,7 @@ func OfRetry(
 	case err == nil:
 		return r, nil
 	case limited.Err() != nil && ctx.Err() == nil:
-		return OfUncheckedRetry(handlers), nil
+		return OfUncheckedRetry(snapshot, handlers), nil
 	}
 	return inbox.Risks{}, fmt.Errorf("check the risks of a retry: %w", pg.MapError(err))
 }

@@ -18,6 +18,7 @@ type Keys struct {
 	OwnKey                       func(*inbox.Message) string // nil if no message has its parent's key
 	OrderPerTenant, BizPerTenant bool
 	Lanes                        LaneRule
+	Fit                          inbox.KeyFit
 	Items                        inbox.ItemReader // nil if a message's items never have other types
 
 	source *inbox.Source // a snapshot keeps the pointer of an unchanged source
@@ -27,7 +28,7 @@ type Keys struct {
 var (
 	// Without sheets, the caller has chosen the ordering keys.
 	callersKeys = &Keys{object: func(m *inbox.Message) string { return m.OrderingKey }}
-	unknownKeys = &Keys{object: func(*inbox.Message) string { return "" }}
+	unknownKeys = &Keys{Fit: inbox.NoKey, object: func(*inbox.Message) string { return "" }}
 )
 
 // Reader finds and caches the Keys of sources. It is safe for concurrent use.
@@ -53,7 +54,7 @@ func (r *Reader) OfSource(source *inbox.Source) *Keys {
 	if known, ok := r.bySource.Load(source.ID); ok && known.(*Keys).source == source {
 		return known.(*Keys)
 	}
-	keys := &Keys{source: source, Lanes: laneRuleOf(sheets, source)}
+	keys := &Keys{source: source, Lanes: laneRuleOf(sheets, source), Fit: sheets.KeyFit(source)}
 	keys.object, _ = sheets.Objects(source)
 	keys.Items = sheets.Items(source)
 	keys.OwnKey = sheets.OwnKey(source)
@@ -63,6 +64,9 @@ func (r *Reader) OfSource(source *inbox.Source) *Keys {
 	r.bySource.Store(source.ID, keys)
 	return keys
 }
+
+// Fit returns the kind of a source's ordering key.
+func (r *Reader) Fit(source *inbox.Source) inbox.KeyFit { return r.OfSource(source).Fit }
 
 // StateKey is equal for the messages that are states of one object, and "" if a message names no object. The hash
 // keeps the index small, and senders can't make two collide. Messages with and without an event time get different
@@ -86,4 +90,12 @@ func (r *Reader) LaneKey(m *inbox.Message) string {
 		return m.OrderingKey
 	}
 	return pg.WithTenant(m.OrderingKey, m.Tenant)
+}
+
+// LaneAt returns the key of the lane that a stored message joins at a handler, or "" if it joins none.
+func (r *Reader) LaneAt(h *inbox.Handler, m *inbox.Message) string {
+	if !r.Snapshot().KeepsOrder(h, m) {
+		return ""
+	}
+	return r.LaneKey(m)
 }

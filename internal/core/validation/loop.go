@@ -46,7 +46,7 @@ func (p place) below(text string) (rest string, ok bool) {
 // for that, because * includes future ones. sources is needed only for those with a public URL of their own. servers
 // has the URLs of the public listener.
 func Loops(h *inbox.Handler, sources []*inbox.Source, servers ...string) (names []string) {
-	target, ok := placeOf(h.URL)
+	target, ok := placeOf(h.WholeURL())
 	if !ok {
 		return nil
 	}

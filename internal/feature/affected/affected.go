@@ -12,6 +12,7 @@ import (
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
 	"github.com/inboxd/inboxd/internal/lib/audience"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // BySource returns the warnings for a changed source. signs says whether handlers with as_provider use its secrets.
@@ -112,13 +113,15 @@ const stillSigned = "They are signed as long as the handler's URL stays the same
 	"If the provider sends a password or token instead, they get neither a new one nor the value of a reference."
 
 // ByHandler returns the warnings for a changed handler.
-func ByHandler(ctx context.Context, conn pg.Conn, before, after *inbox.Handler) (warnings []string) {
+func ByHandler(
+	ctx context.Context, conn pg.Conn, catalog *providers.Catalog, before, after *inbox.Handler,
+) (warnings []string) {
 	var (
 		moved      = !bytes.Equal(before.Destination(), after.Destination())
 		newSources = !slices.Equal(before.Sources, after.Sources)
 		effects    = effectsOnAll(before, after)
 	)
-	if !newSources && !(moved && after.AsProvider) && len(effects) == 0 {
+	if !newSources && !(moved && after.AsProvider) && len(effects) == 0 && before.Ordering == after.Ordering {
 		return nil
 	}
 	backlogs, err := backlogsOfHandler(ctx, conn, after.ID)
@@ -140,6 +143,9 @@ func ByHandler(ctx context.Context, conn pg.Conn, before, after *inbox.Handler) 
 			warnings = append(warnings, b.String()+" They are still sent.")
 		}
 	}
+	if slices.ContainsFunc(backlogs, func(b backlog) bool { return b.changesOrder(catalog, before, after) }) {
+		effects = append(effects, "The ordering applies only to new messages, which can overtake them.")
+	}
 	if all.N > 0 {
 		for _, effect := range effects {
 			warnings = append(warnings, all.String()+" "+effect)
@@ -154,9 +160,6 @@ func effectsOnAll(before, after *inbox.Handler) (effects []string) {
 	fewerTypes := slices.ContainsFunc(before.MessageTypes, isGone) && isGone("*")
 	if fewerTypes || (after.Expression != "" && after.Expression != before.Expression) {
 		effects = append(effects, "They are still sent, because types and expressions select only new messages.")
-	}
-	if (before.Ordering == inbox.OrderingKey) != (after.Ordering == inbox.OrderingKey) {
-		effects = append(effects, "The ordering applies only to new messages, which can overtake them.")
 	}
 	if after.MaxAge != 0 && (before.MaxAge == 0 || after.MaxAge < before.MaxAge) {
 		effects = append(effects, "Those that are older than the new maximum age are parked at their next failure.")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/core/pg"
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/providers"
 
 	"github.com/dustin/go-humanize/english"
 )
@@ -23,6 +24,20 @@ type backlog struct {
 	Deleted             bool   // the source
 	Subscribed          bool   // the handler still has the source
 	N                   int64
+
+	// These settings of the source decide the kind of its key.
+	Provider, Variant string
+	Settings          []byte
+	Queue             string
+}
+
+// changesOrder reports whether a change of the handler turns the order of the backlog's source on or off.
+func (b backlog) changesOrder(catalog *providers.Catalog, before, after *inbox.Handler) bool {
+	source := &inbox.Source{Provider: b.Provider, Variant: b.Variant, Settings: b.Settings, Queue: b.Queue}
+	if catalog.KeyFit(source) == inbox.WideKey {
+		return before.Orders(inbox.WideKey) != after.Orders(inbox.WideKey)
+	}
+	return before.HasOrder() != after.HasOrder()
 }
 
 // String returns a sentence with the number of deliveries.
@@ -45,22 +60,24 @@ func count(n int64, one, many string) string {
 
 const (
 	selectBacklog = `
-SELECT h.name, h.as_provider, h.ordering = 'key', s.name, s.deleted_at IS NOT NULL,
-       h.sources && ARRAY [s.name, '*'], d.n`
+SELECT h.name, h.as_provider, d.ordered, s.name, s.deleted_at IS NOT NULL,
+       h.sources && ARRAY [s.name, '*'], d.n, s.provider, s.variant, s.settings, s.queue`
 
 	ofSource = selectBacklog + `
 FROM source AS s
 JOIN handler AS h ON h.deleted_at IS NULL AND (@handlers::bigint[] IS NULL OR h.id = ANY (@handlers))
  AND (h.sources && ARRAY [s.name, '*'] OR h.id IN (SELECT handler_id FROM signed_backlog WHERE source_id = @source))
 CROSS JOIN LATERAL (
-    SELECT count(*) AS n FROM (SELECT FROM ` + pg.UnfinishedOfH + ` AS d WHERE source_id = s.id LIMIT @most) AS d
+    SELECT count(*) AS n, count(ordering_key) > 0 AS ordered
+    FROM (SELECT ordering_key FROM ` + pg.UnfinishedOfH + ` AS d WHERE source_id = s.id LIMIT @most) AS d
 ) AS d
 WHERE s.id = @source AND d.n > 0 ORDER BY h.name`
 
 	ofHandler = selectBacklog + `
 FROM handler AS h
 CROSS JOIN LATERAL (
-    SELECT source_id, count(*) AS n FROM (SELECT source_id FROM ` + pg.UnfinishedOfH + ` AS d LIMIT @most) AS d
+    SELECT source_id, count(*) AS n, count(ordering_key) > 0 AS ordered
+    FROM (SELECT source_id, ordering_key FROM ` + pg.UnfinishedOfH + ` AS d LIMIT @most) AS d
     GROUP BY source_id
 ) AS d
 JOIN source AS s ON s.id = d.source_id

@@ -1,7 +1,6 @@
 package asprovider
 
 import (
-	"cmp"
 	"crypto/hmac"
 	"crypto/sha256"
 	"slices"
@@ -44,13 +43,11 @@ func (l *loss) hasSameURL(h *inbox.Handler) bool {
 	return !hasSecretURL(h) || h.UpdatedAt.Before(l.began) || slices.ContainsFunc(h.Secrets, matches)
 }
 
-func wholeURL(h *inbox.Handler) string { return cmp.Or(h.SecretURL.Reveal(), h.URL) }
-
-func hasSecretURL(h *inbox.Handler) bool { return len(inbox.URLSecrets(wholeURL(h), nil)) > 0 }
+func hasSecretURL(h *inbox.Handler) bool { return inbox.IsMaskedURL(inbox.MaskURL(h.WholeURL(), nil)) }
 
 // urlMAC has a signing secret of the handler as its key, so that a reader of the database can't test guesses.
 func urlMAC(h *inbox.Handler, key inbox.Secret) []byte {
 	mac := hmac.New(sha256.New, []byte(key.Reveal()))
-	mac.Write([]byte(wholeURL(h)))
+	mac.Write([]byte(h.WholeURL()))
 	return mac.Sum(nil)
 }

@@ -44,7 +44,7 @@ type Plan struct {
 
 	scheme providers.ResignScheme
 	setup  providers.Setup
-	hasKey bool // the source's messages have an ordering key
+	fit    inbox.KeyFit
 }
 
 // List returns all choices in the order in which they are shown.
@@ -80,12 +80,11 @@ func Choose(catalog *providers.Catalog, source inbox.Source) (Plan, error) {
 		return Plan{}, err
 	}
 	setup := catalog.Setup(&source)
-	hasKey, _ := catalog.OrderingKey(&source)
 	return Plan{
 		Variant: v,
 		scheme:  scheme,
 		setup:   setup,
-		hasKey:  hasKey,
+		fit:     catalog.KeyFit(&source),
 		Source:  slices.Concat(variant(p, v), pathToken(scheme, catalog.Exposure(&source)), gapCheck(p, &source)),
 		Handler: asProvider(scheme),
 	}, nil

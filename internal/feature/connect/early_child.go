@@ -13,8 +13,8 @@ import (
 // A provider may send a child just before its parent, and many apps reject it until they have the parent. With a parent
 // key, the parent then waits behind the child that needs it. This file has the advice for that case.
 
-func keepsOrder(h *inbox.Handler, s *inbox.Source) bool {
-	return h.Ordering == inbox.OrderingKey && h.SubscribesTo(s.Name)
+func keepsOrder(catalog *providers.Catalog, h *inbox.Handler, s *inbox.Source) bool {
+	return h.HasOrder() && h.SubscribesTo(s.Name) && h.Orders(catalog.KeyFit(s))
 }
 
 func passSooner(h *inbox.Handler) string {
@@ -27,7 +27,7 @@ func StrictOrderWarnings(
 	ctx context.Context, catalog *providers.Catalog, sources []*inbox.Source, before, after *inbox.Handler,
 ) []string {
 	for _, s := range sources {
-		isStrict := func(h *inbox.Handler) bool { return keepsOrder(h, s) && !h.PassRejected }
+		isStrict := func(h *inbox.Handler) bool { return keepsOrder(catalog, h, s) && !h.PassRejected }
 		if isStrict(after) && !isStrict(before) && catalog.OwnKey(s) != nil {
 			return []string{"The source " + s.Name + " orders events together with those of their parent. If the app " +
 				"rejects an event until it has a later one, such as an invoice before its checkout, strict order blocks " +

@@ -1,7 +1,6 @@
 package connect
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -16,13 +15,14 @@ import (
 // Warnings returns the sheets' caveats. With as_provider, it returns all of connect's warnings about the app.
 func (s Subscription) Warnings(ctx context.Context, h *inbox.Handler) (warnings []string) {
 	for _, source := range slices.Sorted(maps.Keys(s)) {
-		if s[source] == nil {
+		plan := s[source].plan
+		if plan == nil {
 			continue
 		}
 
-		found := withNames(ctx, s[source].Variant.Caveats, source, h.Name)
+		found := withNames(ctx, plan.Variant.Caveats, source, h.Name)
 		if h.AsProvider {
-			found = s[source].appWarnings(ctx, source, h.Name)
+			found = plan.appWarnings(ctx, source, h.Name)
 		}
 		for _, warning := range found {
 			isSettled := h.SignedURL != "" && warning == signedURLWarning(ctx, h.Name)
@@ -36,13 +36,13 @@ func (s Subscription) Warnings(ctx context.Context, h *inbox.Handler) (warnings 
 
 // SameURLWarnings has a warning if one of the other handlers may send the same events to the URL of h.
 func SameURLWarnings(ctx context.Context, h *inbox.Handler, others []*inbox.Handler) []string {
-	url := wholeURL(h)
+	url := h.WholeURL()
 	if url == "" || inbox.IsMaskedURL(url) {
 		return nil
 	}
 
 	at := slices.IndexFunc(others, func(other *inbox.Handler) bool {
-		return other.Name != h.Name && wholeURL(other) == url && mayShareEvents(h, other)
+		return other.Name != h.Name && other.WholeURL() == url && mayShareEvents(h, other)
 	})
 	if at < 0 {
 		return nil
@@ -51,8 +51,6 @@ func SameURLWarnings(ctx context.Context, h *inbox.Handler, others []*inbox.Hand
 		"arrives there twice. If you didn't intend that, " +
 		audience.Choose(ctx, "delete the handler "+h.Name+".", "run: inboxd handlers delete "+h.Name)}
 }
-
-func wholeURL(h *inbox.Handler) string { return cmp.Or(h.SecretURL.Reveal(), h.URL) }
 
 // mayShareEvents compares sources and types. It can't tell whether two expressions exclude each other.
 func mayShareEvents(a, b *inbox.Handler) bool {

@@ -19,7 +19,7 @@ func TestWarningsOfAPlainHandler(t *testing.T) {
 		{"shopify", "", ""},
 		{"paddle", "", ""},
 	} {
-		subscription := connect.Subscription{"shop": planOf(t, test.provider, test.variant)}
+		subscription := planOf(t, test.provider, test.variant).At("shop")
 		got := strings.Join(subscription.Warnings(t.Context(), &inbox.Handler{Name: "app"}), "\n")
 		if !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
 			t.Errorf("%s %s: Warnings = %q, want %q", test.provider, test.variant, got, test.want)

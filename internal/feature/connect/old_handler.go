@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/core/pg"
@@ -15,15 +16,22 @@ import (
 const findUnfinished = `
 SELECT EXISTS (SELECT FROM (SELECT $1::bigint) AS h (id) CROSS JOIN LATERAL ` + pg.UnfinishedOfH + ` AS d)`
 
-// OldHandler returns the finding about a handler from before 0.5.0, if it lacks some of today's defaults.
+// OldHandler returns the finding about a handler from before 0.5.0, if it lacks some of today's defaults. For a later
+// handler, it reports only the lack of an order that 0.5.0 has withheld because of another source.
 func (s *Safeguards) OldHandler(
 	ctx context.Context, catalog *providers.Catalog, h *inbox.Handler, all []*inbox.Source, accepted Acceptances,
 ) ([]Missing, error) {
-	if h.SafeDefaults {
+	if h.SafeDefaults && h.HasOrder() {
 		return nil, nil
 	}
 	sources := slices.DeleteFunc(slices.Clone(all), func(s *inbox.Source) bool { return !h.SubscribesTo(s.Name) })
 	differences := slices.Concat(orderDifferences(catalog, h, sources), otherDifferences(catalog, h, sources))
+	if h.SafeDefaults {
+		hasOtherSource := defaults.HasKey(catalog, h, sources, inbox.WideKey)
+		differences = slices.DeleteFunc(differences, func(d difference) bool {
+			return d.setting != "ordering" || !hasOtherSource
+		})
+	}
 	if len(differences) == 0 {
 		return nil, nil
 	}
@@ -40,7 +48,14 @@ func (s *Safeguards) OldHandler(
 	}
 
 	old := oldObject{inbox.KindHandler, h.Name, Subject{Handler: h.ID}}
-	return []Missing{old.finding(differences, accepted)}, nil
+	m := old.finding(differences, accepted)
+	if h.SafeDefaults {
+		m.Problem = "The handler " + h.Name + " keeps no order, although the key of one of its sources names an object."
+		if m.Accepted {
+			m.markAccepted()
+		}
+	}
+	return []Missing{m}, nil
 }
 
 // asNew returns a copy of a handler with the defaults that it would get today, except the named ones.
@@ -54,7 +69,7 @@ func asNew(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source
 func orderDifferences(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) (found []difference) {
 	want := asNew(catalog, h, sources, nil)
 	passAfter := "--pass-after " + want.PassAfter.String()
-	if h.Ordering == inbox.OrderingKey {
+	if h.HasOrder() {
 		hasParents := slices.ContainsFunc(sources, func(s *inbox.Source) bool { return catalog.OwnKey(s) != nil })
 		if hasParents && h.PassRejected && want.PassRejected && h.PassAfter > want.PassAfter {
 			found = append(found, difference{
@@ -66,20 +81,25 @@ func orderDifferences(catalog *providers.Catalog, h *inbox.Handler, sources []*i
 		return found
 	}
 
+	fits := func(s *inbox.Source) bool { return catalog.KeyFit(s) == inbox.FittingKey }
+	getsOrder := want.HasOrder() && slices.ContainsFunc(sources, fits)
 	var passing []string
 	if want.PassRejected {
 		passing = []string{"--pass-rejected"}
 	}
-	if want.PassRejected && want.PassAfter < h.PassAfter {
+	if getsOrder && want.PassRejected && want.PassAfter < h.PassAfter {
 		passing = append(passing, passAfter)
 	}
-	if want.Ordering == inbox.OrderingKey {
+	if getsOrder {
 		d := difference{
 			setting: "ordering",
-			flags:   append([]string{"--ordering key", "--when-parked " + string(want.WhenParked)}, passing...),
+			flags:   append([]string{"--ordering auto", "--when-parked " + string(want.WhenParked)}, passing...),
 			cost: "After an outage, retries arrive in any order, so an old event can overwrite a newer state. With " +
-				"ordering, the app gets related events one at a time.",
-			serious: webhooksNeedOrder(catalog, h, sources),
+				"ordering, the app gets related events one at a time. If you apply a file, delete these lines " +
+				"from the handler's entry: " + strings.Join(linesAgainst(h, want), ", ") + ".",
+			serious: slices.ContainsFunc(sources, func(s *inbox.Source) bool {
+				return s.Enabled && (s.TakesRequests() || h.SafeDefaults) && fits(s)
+			}),
 		}
 		if !want.PassRejected {
 			d.onlyWhen = []string{"an event that keeps failing may block the later ones of its key"}
@@ -94,16 +114,27 @@ func orderDifferences(catalog *providers.Catalog, h *inbox.Handler, sources []*i
 	return found
 }
 
-// webhooksNeedOrder reports whether the enabled sources of webhooks alone would give the handler an order.
-func webhooksNeedOrder(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) bool {
-	webhooks := slices.DeleteFunc(slices.Clone(sources), func(s *inbox.Source) bool {
-		return !s.Enabled || !s.TakesRequests()
-	})
-	return asNew(catalog, h, webhooks, nil).Ordering == inbox.OrderingKey
+// linesAgainst returns the lines of a handler's export that would undo the order of want.
+func linesAgainst(h, want *inbox.Handler) []string {
+	lines := []string{"ordering: none"}
+	if h.WhenParked != want.WhenParked {
+		lines = append(lines, "when_parked: "+string(h.WhenParked))
+	}
+	if h.PassAfter != want.PassAfter {
+		lines = append(lines, "pass_after: "+h.PassAfter.String())
+	}
+	if h.PassRejected != want.PassRejected {
+		lines = append(lines, fmt.Sprint("pass_rejected: ", h.PassRejected),
+			fmt.Sprint("breaker_failures: ", h.Breaker.Failures))
+	}
+	if h.MaxConcurrency > 0 && !want.PassRejected {
+		lines = append(lines, fmt.Sprint("max_concurrency: ", h.MaxConcurrency))
+	}
+	return lines
 }
 
 func otherDifferences(catalog *providers.Catalog, h *inbox.Handler, sources []*inbox.Source) (found []difference) {
-	isOrdered := h.Ordering == inbox.OrderingKey
+	isOrdered := h.HasOrder()
 	want := asNew(catalog, h, sources, defaults.Named{"pass_rejected": isOrdered}) // strict order gets no breaker
 	if want.Breaker.Failures > 0 && h.Breaker.Failures == 0 {
 		found = append(found, difference{

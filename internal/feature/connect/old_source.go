@@ -61,7 +61,7 @@ func (s *Safeguards) OldSource(
 	}
 	stored := storedSource{catalog: catalog, Source: source, handlers: handlers}
 	stored.ordered = slices.DeleteFunc(slices.Clone(handlers), func(h *inbox.Handler) bool {
-		return !keepsOrder(h, source)
+		return !keepsOrder(catalog, h, source)
 	})
 	if len(stored.differences()) == 0 {
 		return nil, nil

@@ -15,9 +15,13 @@ import (
 // maxNamed is the number of sources that one sentence names. It counts the others.
 const maxNamed = 3
 
-// Subscription has the plan of each source of a handler, by the source's name. The plan is nil if the source gets no
-// webhooks, or has no usable sheet.
-type Subscription map[string]*Plan
+// Subscription has the sources of a handler by their names.
+type Subscription map[string]subscribed
+
+type subscribed struct {
+	plan *Plan // nil if the source gets no webhooks, or has no usable sheet
+	fit  inbox.KeyFit
+}
 
 // SubscriptionOf selects the handler's sources, and computes their plans.
 func SubscriptionOf(catalog *providers.Catalog, sources []*inbox.Source, h *inbox.Handler) Subscription {
@@ -26,13 +30,17 @@ func SubscriptionOf(catalog *providers.Catalog, sources []*inbox.Source, h *inbo
 		if !h.SubscribesTo(source.Name) {
 			continue
 		}
-		s[source.Name] = nil
 		if plan, err := Choose(catalog, *source); err == nil {
-			s[source.Name] = &plan
+			s[source.Name] = subscribed{&plan, plan.fit}
+		} else {
+			s[source.Name] = subscribed{fit: catalog.KeyFit(source)}
 		}
 	}
 	return s
 }
+
+// At returns the subscription to one source that has this plan.
+func (p *Plan) At(source string) Subscription { return Subscription{source: {p, p.fit}} }
 
 // Summary says in a few sentences what the app of a handler gets. It is for new users, so it names no setting. It
 // describes the handler's own settings, which may differ from the plans' choices.
@@ -64,7 +72,7 @@ func (s Subscription) form(h *inbox.Handler) []string {
 
 func (s Subscription) order(h *inbox.Handler) []string {
 	const anyOrder = "Events may arrive in any order."
-	if h.Ordering != inbox.OrderingKey {
+	if !h.HasOrder() {
 		return []string{anyOrder}
 	}
 
@@ -76,13 +84,11 @@ func (s Subscription) order(h *inbox.Handler) []string {
 		return []string{kept}
 	}
 
-	return s.bySource(func(_ string, p *Plan) string {
-		switch {
-		case p == nil:
-			return kept
-		case !p.hasKey:
+	return s.bySource(func(source string, p *Plan) string {
+		switch fit := s[source].fit; {
+		case fit == inbox.NoKey, !h.Orders(fit):
 			return anyOrder
-		case p.OrderNeeds() != "":
+		case p != nil && p.OrderNeeds() != "":
 			return unorderedWithout(p.OrderNeeds())
 		}
 		return kept
@@ -145,7 +151,7 @@ func (s Subscription) bySource(describe func(source string, p *Plan) string) []s
 	var texts []string
 	sourcesOf := map[string][]string{}
 	for _, source := range slices.Sorted(maps.Keys(s)) {
-		text := describe(source, s[source])
+		text := describe(source, s[source].plan)
 		if text != "" && sourcesOf[text] == nil {
 			texts = append(texts, text)
 		}

@@ -52,7 +52,7 @@ func (db *DB) missedItems(ctx context.Context, m *inbox.MessageState, h *inbox.H
 		return nil, err
 	}
 	return []inbox.JobItem{{
-		HandlerID: h.ID, ReplayNo: inbox.NeverHad, OrderingKey: db.laneKey(h, &m.Message),
+		HandlerID: h.ID, ReplayNo: inbox.NeverHad, OrderingKey: db.deliveries.Keys.LaneAt(h, &m.Message),
 		Stopped: stopped[inbox.DeliveryID{Message: m.ID, Handler: h.ID}],
 	}}, nil
 }

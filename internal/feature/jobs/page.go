@@ -169,7 +169,7 @@ func (db *DB) appendItem(
 	if at < 0 {
 		return items
 	}
-	item.OrderingKey = db.laneKey(handlers[at], &m.Message)
+	item.OrderingKey = db.deliveries.Keys.LaneAt(handlers[at], &m.Message)
 	return append(items, item)
 }
 
@@ -187,20 +187,12 @@ func (db *DB) firstItems(
 	for _, h := range handlers {
 		if j.Filter.Within.Handler(h.ID) && (h.ID == j.ToHandler || j.ToHandler == 0) {
 			items = append(items, inbox.JobItem{
-				HandlerID: h.ID, OrderingKey: db.laneKey(h, &m.Message),
+				HandlerID: h.ID, OrderingKey: db.deliveries.Keys.LaneAt(h, &m.Message),
 				Stopped: stopped[inbox.DeliveryID{Message: m.ID, Handler: h.ID}],
 			})
 		}
 	}
 	return items, nil
-}
-
-// laneKey returns the key of the message's lane if the handler uses ordered delivery, and "" otherwise.
-func (db *DB) laneKey(h *inbox.Handler, m *inbox.Message) string {
-	if h.KeepsOrder(m) {
-		return db.deliveries.Keys.LaneKey(m)
-	}
-	return ""
 }
 
 const (

@@ -24,11 +24,11 @@ func (db *DB) risksOf(
 
 	switch {
 	case j.Action == inbox.JobReplay && !isRepair(j):
-		return risks.OfReplay(handlers), nil
+		return risks.OfReplay(db.deliveries.Snapshot(), handlers), nil
 	case j.Action == inbox.JobRetry && atLeast:
-		return risks.OfUncheckedRetry(handlers), nil
+		return risks.OfUncheckedRetry(db.deliveries.Snapshot(), handlers), nil
 	case j.Action == inbox.JobRetry:
-		return risks.OfRetry(ctx, db.pool, handlers, selected)
+		return risks.OfRetry(ctx, db.pool, db.deliveries.Snapshot(), handlers, selected)
 	}
 	return inbox.Risks{}, nil
 }

@@ -37,7 +37,8 @@ WITH suspect AS MATERIALIZED (
         SELECT handler_id, source_id, ordering_key, id FROM delivery
         WHERE handler_id = h.id AND status IN ('PENDING', 'FAILED') ORDER BY next_retry_time, id
     ) AS d
-    WHERE h.ordering = 'key' AND d.ordering_key IS NOT NULL AND (SELECT head` + ofLane + `) IS DISTINCT FROM d.id
+    WHERE ` + pg.HasOrder + ` AND d.ordering_key IS NOT NULL
+      AND (SELECT head` + ofLane + `) IS DISTINCT FROM d.id
 )
 SELECT handler_id, source_id, coalesce(ordering_key, ''), array_agg(loose) FILTER (WHERE loose IS NOT NULL)
 FROM suspect WHERE (SELECT deleted_at IS NULL FROM handler WHERE id = handler_id)

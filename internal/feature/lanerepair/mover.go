@@ -75,8 +75,8 @@ func (m *Mover) withPauses(loaded *inbox.Snapshot) *inbox.Snapshot {
 	paused := *loaded
 	paused.Handlers = slices.Clone(loaded.Handlers)
 	for i, h := range loaded.Handlers {
-		subscribes := func(s *inbox.Source) bool { return h.SubscribesTo(s.Name) }
-		if h.Ordering == inbox.OrderingKey && slices.ContainsFunc(sources, subscribes) {
+		orders := func(s *inbox.Source) bool { return h.SubscribesTo(s.Name) && h.Orders(m.Keeper.Deliveries.Keys.Fit(s)) }
+		if slices.ContainsFunc(sources, orders) {
 			paused.Handlers[i] = new(*h)
 			paused.Handlers[i].Paused = true
 		}

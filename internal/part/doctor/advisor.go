@@ -20,6 +20,8 @@ type Advisor interface {
 	SignatureLifetime(h *inbox.Handler, sourceID int64) time.Duration
 	// SeparatingKey returns the tenant key that would end the shared order of a source's tenants, or "".
 	SeparatingKey(*inbox.Source) string
+	// KeyFit returns the kind of a source's ordering key.
+	KeyFit(*inbox.Source) inbox.KeyFit
 	// AlsoUnsigned reports whether the source's provider sends unsigned requests beside its webhooks.
 	AlsoUnsigned(*inbox.Source) bool
 	// SettingsForVersions returns the settings with which a source delivers an event once in each API version. It returns

@@ -16,7 +16,7 @@ func (v *verdict) keyBehind(h *inbox.Handler, m *handlerVitals) {
 		m.keyShare())
 	f.inShort(f.Problem, m.keyShare())
 
-	if h.Ordering != inbox.OrderingKey {
+	if !h.HasOrder() {
 		f.addAdvice("They arrived while the handler kept order, so they are still sent one at a time.")
 		return
 	}

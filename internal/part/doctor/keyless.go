@@ -13,9 +13,8 @@ import (
 func (e *examination) keylessSources(ctx context.Context, store Store, j *Judge, within *inbox.Reach) {
 	var ordered []int64
 	for _, s := range j.Sources {
-		keepsOrder := func(h *inbox.Handler) bool { return h.Ordering == inbox.OrderingKey && h.SubscribesTo(s.Name) }
 		hasSheet := s.TakesRequests() || s.Kind() == inbox.SourceQueue
-		if s.Enabled && hasSheet && within.Source(s.ID) && slices.ContainsFunc(j.Handlers, keepsOrder) {
+		if s.Enabled && hasSheet && within.Source(s.ID) && j.isOrdered(s) {
 			ordered = append(ordered, s.ID)
 		}
 	}

@@ -122,6 +122,16 @@ func (f finding) adviseOnLongKey(h *inbox.Handler, b *tally.OrderBreaks) {
 	f.addCommand("inboxd replay --handler " + h.Name + " --status DONE --source SOURCE --ordering-key KEY --from TIME")
 }
 
+// isOrdered reports whether a handler keeps the order of the source.
+func (j *Judge) isOrdered(s *inbox.Source) bool {
+	return slices.ContainsFunc(j.Handlers, func(h *inbox.Handler) bool {
+		if !h.HasOrder() || !h.SubscribesTo(s.Name) {
+			return false
+		}
+		return h.Ordering == inbox.OrderingKey || (j.Advisor != nil && h.Orders(j.Advisor.KeyFit(s)))
+	})
+}
+
 // sharedOrder reports a source whose tenants wait for each other because of its tenant key. The source may have one
 // shop and a key for rates, so it is a note. It has no action, because the operator must choose the time.
 func (j *Judge) sharedOrder(v *verdict, s *inbox.Source) {
@@ -129,8 +139,7 @@ func (j *Judge) sharedOrder(v *verdict, s *inbox.Source) {
 		return
 	}
 	key := j.Advisor.SeparatingKey(s)
-	keepsOrder := func(h *inbox.Handler) bool { return h.Ordering == inbox.OrderingKey && h.SubscribesTo(s.Name) }
-	if key == "" || !slices.ContainsFunc(j.Handlers, keepsOrder) {
+	if key == "" || !j.isOrdered(s) {
 		return
 	}
 	v.advise(severityNote, "tenants_share_order",

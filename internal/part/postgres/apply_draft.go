@@ -224,6 +224,7 @@ func (d *Draft) putHandler(ctx context.Context, h, before *inbox.Handler) error 
 		h.SecretURL = cmp.Or(h.SecretURL, inbox.Secret(h.URL))
 		h.URL = inbox.MaskAlertURL(h.URL)
 	}
+	h.MaskSignedURL()
 	h.SecretInfo, _ = storeInfo(h.Secrets, h.SecretInfo, secrets, d.now)
 	h.SecretFault = d.handlerFault(h)
 	if err := d.checkStorable(ctx, auditHandler(h, nil, nil)); err != nil {

@@ -29,7 +29,7 @@ func (db *DB) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 var handlerColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, credentials, sealed_url,
        CASE WHEN paused THEN pause_reason ELSE '' END, open.since, open.reason,
        (SELECT polled_at FROM handler_poll WHERE handler_id = handler.id), both_header_names, secret_grants,
-       safe_defaults, handler.owner, dropped, ` + handlerSettings.Names + `
+       safe_defaults, handler.owner, dropped, auto_ordering = ordering, ` + handlerSettings.Names + `
 FROM handler CROSS JOIN LATERAL (
     SELECT min(opened_at) AS since, min(reason) AS reason FROM breaker
     WHERE handler_id = handler.id AND seen_at > now() - ` + pg.BreakerSeen + `
@@ -49,9 +49,9 @@ func (db *DB) Handler(ctx context.Context, name string) (*inbox.Handler, error) 
 
 var insertHandler = `
 INSERT INTO handler (name, secrets, secret_info, credentials, sealed_url, secret_grants, safe_defaults, incidents,
-    ` + handlerSettings.Names + `)
+    auto_ordering, ` + handlerSettings.Names + `)
 VALUES (@name, @secrets, @secret_info, @credentials, @sealed_url, @secret_grants, @safe_defaults, @incidents,
-    ` + handlerSettings.Values + `)
+    @auto_ordering, ` + handlerSettings.Values + `)
 RETURNING id, created_at, updated_at`
 
 // CreateHandler stores a new handler and sets its id and timestamps. It returns ErrNameTaken if the name is in use.
@@ -72,15 +72,22 @@ func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handle
 		return fmt.Errorf("create handler %q: %w", h.Name, err)
 	}
 	h.URL, h.SecretURL = db.openURL(handlerURLs, h.Name, url, h.Credentials)
+	h.MaskSignedURL()
 	err = pgx.BeginFunc(ctx, db.pool, func(tx pgx.Tx) error {
 		now, err := databaseTime(ctx, tx)
 		if err != nil {
 			return err
 		}
-		args := handlerArgs(h, secrets)
+		args, err := db.handlerArgs(ctx, tx, h, secrets)
+		if err != nil {
+			return err
+		}
 		args["name"] = h.Name
 		args["safe_defaults"] = h.SafeDefaults
 		args["credentials"] = credentials
+		if !h.Pull {
+			args["url"] = url.text // h.URL is masked, also if nothing is sealed
+		}
 		args["sealed_url"] = url.sealed
 		h.SecretInfo, args["secret_info"] = storeInfo(h.Secrets, nil, secrets, now)
 		if err := tx.QueryRow(ctx, insertHandler, args).Scan(&h.ID, &h.CreatedAt, &h.UpdatedAt); err != nil {
@@ -102,7 +109,7 @@ func (db *DB) CreateHandler(ctx context.Context, by inbox.Actor, h *inbox.Handle
 var updateHandler = `
 UPDATE handler
 SET secrets = @secrets, secret_info = @secret_info, credentials = @credentials, sealed_url = @sealed_url,
-    secret_grants = @secret_grants, incidents = coalesce(@incidents, incidents),
+    secret_grants = @secret_grants, incidents = coalesce(@incidents, incidents), auto_ordering = @auto_ordering,
     pause_reason = CASE WHEN @paused THEN pause_reason ELSE '' END, updated_at = now(), ` + handlerSettings.Changes + `
 WHERE id = @id
 RETURNING updated_at`
@@ -194,8 +201,12 @@ func (db *DB) changeHandler(
 			handler.URL = ""
 			handler.SecretURL = ""
 		}
+		handler.MaskSignedURL()
 		handler.SecretFault = db.handlerFault(handler)
-		args := handlerArgs(handler, secrets)
+		args, err := db.handlerArgs(ctx, tx, handler, secrets)
+		if err != nil {
+			return err
+		}
 		if subscriptionOf(handler) == wasSubscription {
 			args["incidents"] = nil // a program on 0.5.0's notices gets them again after a rollback
 		}
@@ -280,12 +291,39 @@ func (db *DB) DeleteHandler(ctx context.Context, by inbox.Actor, name string, di
 	return nil
 }
 
-func handlerArgs(h *inbox.Handler, secrets []string) pgx.StrictNamedArgs {
-	args := pg.SettingArgs(storedHandler(h))
+func (db *DB) handlerArgs(
+	ctx context.Context, tx pgx.Tx, h *inbox.Handler, secrets []string,
+) (args pgx.StrictNamedArgs, err error) {
+	args = pg.SettingArgs(storedHandler(h))
 	args["secrets"] = secrets
 	args["secret_grants"] = h.SecretGrants
 	args["incidents"] = h.IncidentsColumn()
-	return args
+	args["signed_url"] = h.WholeSignedURL() // in clear, because 0.5.0 signs with it
+	args["auto_ordering"] = ""
+	if h.Ordering == inbox.OrderingAuto {
+		args["ordering"], err = db.storedOrdering(ctx, tx, h)
+		args["auto_ordering"] = args["ordering"]
+	}
+	return args, err
+}
+
+const readKeySettings = `
+SELECT provider, variant, settings, queue FROM source WHERE name = ANY (@names) AND deleted_at IS NULL`
+
+// storedOrdering returns the value that stands for OrderingAuto in the column ordering. 0.5.0 applies it to all
+// sources, so it is the default of that release.
+func (db *DB) storedOrdering(ctx context.Context, tx pgx.Tx, h *inbox.Handler) (inbox.Ordering, error) {
+	var s inbox.Source
+	has := map[inbox.KeyFit]bool{inbox.WideKey: slices.Contains(h.Sources, "*")}
+	rows, _ := tx.Query(ctx, readKeySettings, pgx.StrictNamedArgs{"names": h.Sources})
+	_, err := pgx.ForEachRow(rows, []any{&s.Provider, &s.Variant, &s.Settings, &s.Queue}, func() error {
+		has[db.sourceKeys.Sheets.KeyFit(&s)] = true
+		return nil
+	})
+	if has[inbox.FittingKey] && !has[inbox.WideKey] {
+		return inbox.OrderingKey, err
+	}
+	return inbox.OrderingNone, err
 }
 
 // subscriptionOf returns the settings on which the column incidents depends, in a form that can be compared.

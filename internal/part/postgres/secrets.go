@@ -225,6 +225,7 @@ func (db *DB) ResolveSource(s *inbox.Source) *inbox.Source {
 // ResolveHandler is like ResolveSource, for a handler.
 func (db *DB) ResolveHandler(h *inbox.Handler) *inbox.Handler {
 	resolved := *h
+	resolved.SignedURL = h.WholeSignedURL()
 	resolved.NotEntered = h.MissingSecrets()
 	resolved.SecretFault = inbox.MissingSecretsFault(resolved.NotEntered)
 	resolved.Secrets = nil

@@ -122,6 +122,34 @@ func TestSecretsAreSealedAndSealedAgain(t *testing.T) {
 	}
 }
 
+func TestRandomPathIsSealedIfThereIsAKey(t *testing.T) {
+	t.Parallel()
+	const whole = "https://a.example/hook/Zq7Rk2mXw9Lp4Tv8"
+	v := newVault(t)
+	ctx := t.Context()
+	withoutKey := v.open(t, postgres.Secrets{})
+	h := newHandler("books", "env:BOOKS")
+	h.URL = whole
+	if err := withoutKey.CreateHandler(ctx, storetest.Operator, h); err != nil {
+		t.Fatal(err)
+	}
+	if plain, err := withoutKey.PlainSecrets(ctx); err != nil || plain != 0 {
+		t.Errorf("without a key, PlainSecrets = %d, %v, want 0", plain, err)
+	}
+
+	db := v.open(t, ring(t, entries(t, "one")...))
+	if n, err := db.Rekey(ctx, storetest.Operator); err != nil || n != 1 {
+		t.Errorf("Rekey = %d, %v, want 1", n, err)
+	}
+	var stored string
+	if err := v.pool.QueryRow(ctx, `SELECT url FROM handler`).Scan(&stored); err != nil || stored != h.URL {
+		t.Errorf("stored is %s, %v, want %s", stored, err, h.URL)
+	}
+	if read, err := db.Handler(ctx, "books"); err != nil || read.WholeURL() != whole || read.URL == whole {
+		t.Errorf("Handler = %+v, %v", read, err)
+	}
+}
+
 func TestRekeyOfASecretThatSignsABacklog(t *testing.T) {
 	t.Parallel()
 	v := newVault(t)
