@@ -191,7 +191,7 @@ test('handlers that connect can’t create get the defaults that fit them', asyn
 
   await begin('For inboxd', 'everything', app.url)
   await page.getByLabel('all, including').check()
-  assert.match(await create(page), /Events may arrive in any order.* keep their order of arrival/s)
+  assert.match(await create(page), /stripe: Related events keep their order.*bare: Events may arrive in any order/s)
 
   await begin('For inboxd', 'relay', app.url, 'stripe')
   await page.getByRole('button', { name: 'Create', exact: true }).click()
