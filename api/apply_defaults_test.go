@@ -194,3 +194,34 @@ func TestOnlyAStoredTypeBeginsWithAnExclamationMark(t *testing.T) {
 	file(200, `["b", "!a"]`)
 	file(422, `["!b", "!a"]`)
 }
+
+func TestRenamedHandlerKeepsItsSecrets(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	const path = "hook/3f6c1a9e-52b7-4d08-9c41-e7a2b85d60f3"
+	pay := sourceEntry("pay", newStripe)
+	g.applyFile(t, 200, pay, handlerEntry("books", path, "pay", `, "credentials": {"bearer": "a-long-token"}`))
+	first, _ := g.Handler(t.Context(), "books")
+
+	for name, more := range map[string]string{
+		"exported": `, "credentials": {"bearer": "***"}, "secrets": ["***"]`, "short": "",
+	} {
+		g.applyFile(t, 200, pay, handlerEntry(name, "hook/***", "pay", more), "same URL, credentials and signing secret")
+		h, err := g.Handler(t.Context(), name)
+		if err != nil || h.WholeURL() != first.WholeURL() || h.Secrets[0] != first.Secrets[0] ||
+			!h.Credentials.Equal(first.Credentials) {
+			t.Errorf("%s: the handler lacks a secret of the one that it replaces: %v", name, err)
+		}
+	}
+	g.applyFile(t, 200, pay, handlerEntry("moved", "other/***", "pay", ""), "!seems to replace", `"fields":["url"]`)
+}
+
+func TestExportOfAnOpenMock(t *testing.T) {
+	t.Parallel()
+	g := newGateway(t)
+	g.applyFile(t, 200, sourceEntry("pay", `"provider": "adyen", "mock": true`), "")
+	export := string(g.must(t, 200, "GET", "/api/v1/export", "").text)
+	if strings.Contains(export, "path_token") || !strings.Contains(export, `"mock":true`) {
+		t.Errorf("the export asks for an open URL: %s", export)
+	}
+}

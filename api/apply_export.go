@@ -54,6 +54,11 @@ func (s *server) ExportConfiguration(
 		if !scope(ctx).Handler(h.Name) {
 			continue
 		}
+		if h.Successor(handlers) != nil { // in a file, it would send each message a second time
+			export.Notes = append(export.Notes, fmt.Sprintf("The handler %s is left out, because its file no longer "+
+				"lists it, and a listed handler has its URL.", h.Name))
+			continue
+		}
 		if err := checkReadable(inbox.KindHandler, h.Name, h.Credentials); err != nil {
 			return nil, err
 		}

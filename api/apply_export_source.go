@@ -7,6 +7,7 @@ import (
 
 	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/inbox"
+	"github.com/inboxd/inboxd/providers"
 )
 
 // exportedSource returns an entry that gives the same source on an empty database. So it also names the settings that
@@ -24,6 +25,11 @@ func (s *server) exportedSource(source *inbox.Source) entry {
 	})
 
 	if !defaults.NeedsPathToken(s.cfg.Catalog, source) {
+		return e
+	}
+	if providers.AreMockSecrets(source.Secrets) { // an empty token would keep it open when it gets a real secret
+		e = slices.DeleteFunc(e, func(f entryField) bool { return f.name == "secrets" })
+		e.add("mock", true)
 		return e
 	}
 	access := map[string]json.RawMessage{}

@@ -100,6 +100,7 @@ func (a *applier) withoutRefusedSources(err error, sources []string) error {
 // createHandler returns the signing secret if it generated one.
 func (a *applier) createHandler(ctx context.Context, entry *NewHandler) (generated string, err error) {
 	in := *entry
+	signing := a.takeSecrets(ctx, &in)
 	if slices.Contains(in.Secrets, storedSecret) {
 		generated = newSigningSecret()
 		in.Secrets = withStored(in.Secrets, []inbox.Secret{inbox.Secret(generated)})
@@ -112,6 +113,7 @@ func (a *applier) createHandler(ctx context.Context, entry *NewHandler) (generat
 		return "", err
 	}
 	a.takeOver(h, &in)
+	h.Secrets = signing
 	if in.Secrets == nil && h.Secrets == nil {
 		generated = newSigningSecret()
 		h.Secrets = []inbox.Secret{inbox.Secret(generated)}

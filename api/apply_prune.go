@@ -53,6 +53,7 @@ func (a *applier) settleOwnership(ctx context.Context, owners map[inbox.Object]s
 			taken[former]++
 		} else if object.Kind == inbox.KindHandler && or(a.formerHandlers[object.Name], inbox.Handler{}).Dropped {
 			adopted = append(adopted, object)
+			a.note(a.declared[object], "The %s is listed again, so it gets all its messages.", object)
 		}
 	}
 	for _, object := range sortedObjects(owners) {
@@ -92,6 +93,7 @@ func (a *applier) withOwner(stored []*inbox.Handler, owner string) []*inbox.Hand
 		if a.declared[inbox.Object{Kind: inbox.KindHandler, Name: h.Name}] != "" {
 			handlers[i].Owner = owner
 			handlers[i].Dropped = false
+			handlers[i].Skipping = false
 		}
 	}
 	return handlers
@@ -117,15 +119,11 @@ func (a *applier) drop(ctx context.Context, omitted []inbox.Object, handlers []*
 			names = append(names, h.Name)
 		}
 		h.Dropped = true
+		h.Skipping = true // now or soon
 	}
 	for _, h := range handlers {
-		if !h.Dropped || h.Owner != owner || !scope(ctx).Everything() {
-			continue // a team's dry run must not show whether it has guessed the secret in a URL
-		}
-		sharing := byURL[h.WholeURL()]
-		if i := slices.IndexFunc(sharing, func(other *inbox.Handler) bool { return other.Replaces(h) }); i >= 0 {
-			a.note("", "The handler %s finishes its backlog, and skips each new message that %s sends to the same URL.",
-				h.Name, sharing[i].Name)
+		if next := h.Successor(byURL[h.WholeURL()]); next != nil && h.Owner == owner && a.mayShowEqualURL(next) {
+			a.noteSuccessor(h, next)
 		}
 	}
 	a.noteTwins(ctx, handlers, nil)
@@ -134,6 +132,21 @@ func (a *applier) drop(ctx context.Context, omitted []inbox.Object, handlers []*
 		return nil
 	}
 	return a.store.SetDropped(ctx, a.api.author(ctx), owner, names)
+}
+
+// mayShowEqualURL reports whether the result may show that a handler's URL equals another. A team's dry run must not
+// show whether it has guessed the secret in one.
+func (a *applier) mayShowEqualURL(h *inbox.Handler) bool {
+	return a.mayCompare || !or(a.in.DryRun, false) || inbox.MaskHandlerURL(h.URL, h.Credentials) == h.WholeURL()
+}
+
+func (a *applier) noteSuccessor(dropped, next *inbox.Handler) {
+	a.note("", "The handler %s finishes its backlog, and skips each new message that %s sends to the same URL. It "+
+		"begins to skip when it has no ordered backlog, and %[2]s has no failures.", dropped.Name, next.Name)
+	sharesSecret := slices.ContainsFunc(next.Secrets, func(s inbox.Secret) bool { return slices.Contains(dropped.Secrets, s) })
+	if !sharesSecret && !next.AsProvider {
+		a.note("", "If the app of %s verifies signatures, it needs the signing secret of %s.", dropped.Name, next.Name)
+	}
 }
 
 // noteTwins reports the handlers that aren't listed and stay, although a listed one sends their messages too.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"github.com/inboxd/inboxd/internal/core/defaults"
 	"github.com/inboxd/inboxd/internal/inbox"
 )
@@ -151,18 +153,27 @@ func (a *applier) indexFormerHandlers(ctx context.Context, owners map[inbox.Obje
 	return nil
 }
 
-// takeOver gives a new handler what its app expects, judging by the stored handlers of that app.
-func (a *applier) takeOver(h *inbox.Handler, in *NewHandler) {
-	var sameApp []*inbox.Handler
+// atSameURL returns the stored handlers of a new entry's URL. The one that it most probably replaces comes first.
+func (a *applier) atSameURL(in *NewHandler) (found []*inbox.Handler) {
 	for _, former := range a.byURL[inbox.MaskURL(in.URL, toCredentials(in.Credentials))] {
 		if !former.Pull || slices.ContainsFunc(in.Sources, former.SubscribesTo) {
-			sameApp = append(sameApp, former)
+			found = append(found, former)
 		}
 	}
-	hasSameTypes := func(former *inbox.Handler) bool { return slices.Equal(former.MessageTypes, h.MessageTypes) }
-	sameApp = preferring(preferring(sameApp, hasSameTypes), a.isDropped)
-	if i := slices.IndexFunc(sameApp, a.isDropped); i >= 0 {
-		a.replace(sameApp[i], h, in)
+	types := requestedHandler(in).MessageTypes
+	hasSameTypes := func(former *inbox.Handler) bool { return slices.Equal(former.MessageTypes, types) }
+	return preferring(preferring(found, hasSameTypes), a.isDropped)
+}
+
+// takeOver gives a new handler what its app expects, judging by the stored handlers of that app.
+func (a *applier) takeOver(h *inbox.Handler, in *NewHandler) {
+	sameApp := a.atSameURL(in)
+	if len(sameApp) > 0 && a.isDropped(sameApp[0]) {
+		dropped := sameApp[0]
+		if in.CheckAnswer == nil && h.CheckAnswer && dropped.AsProvider && !dropped.CheckAnswer {
+			h.CheckAnswer = false
+			a.noteTakenOver(in, dropped, "check_answer")
+		}
 	}
 
 	for _, former := range a.moved {
@@ -191,20 +202,55 @@ func preferring(handlers []*inbox.Handler, holds func(*inbox.Handler) bool) (sor
 	return append(sorted, slices.DeleteFunc(slices.Clone(handlers), holds)...)
 }
 
-// replace lets a new handler follow a dropped one at its URL. That one stops sending, so the app must accept the new
-// one's signature, and its answers must mean the same.
-func (a *applier) replace(dropped, h *inbox.Handler, in *NewHandler) {
+// takeSecrets gives a new entry the secrets of the dropped handler at its URL, where it has *** or none. That handler
+// stops sending, so the app must accept the new one. It returns the signing secrets if the entry names none.
+func (a *applier) takeSecrets(ctx context.Context, in *NewHandler) (signing []inbox.Secret) {
+	candidates := slices.DeleteFunc(a.atSameURL(in), func(h *inbox.Handler) bool {
+		hasURL := h.URL == in.URL || (h.WholeURL() == in.URL && a.mayShowEqualURL(h))
+		return !a.isDropped(h) || !hasURL || h.SecretFault != "" || checkSubscriptions(scope(ctx), h.Sources) != nil
+	})
+	isAmbiguous := slices.ContainsFunc(candidates, func(h *inbox.Handler) bool {
+		return h.WholeURL() != candidates[0].WholeURL() || !h.Credentials.Equal(candidates[0].Credentials)
+	})
+	if len(candidates) == 0 || isAmbiguous {
+		return nil
+	}
+
+	dropped := candidates[0]
 	var taken []string
-	if in.Secrets == nil && dropped.WholeURL() == in.URL && dropped.SecretFault == "" {
-		h.Secrets = permanentSecrets(dropped.SecretInfo)
+	if in.URL != dropped.WholeURL() {
+		in.URL = dropped.WholeURL()
+		taken = append(taken, "URL")
+	}
+	if or(in.SignedURL, "") == dropped.SignedURL && inbox.IsMaskedURL(dropped.SignedURL) {
+		in.SignedURL = new(dropped.WholeSignedURL())
+	}
+	if a.mayTakeCredentials(ctx, in.Credentials, dropped.Credentials) {
+		in.Credentials = revealCredentials(dropped.Credentials)
+		taken = append(taken, "credentials")
+	}
+	if in.Secrets == nil || slices.Equal(in.Secrets, []string{storedSecret}) {
+		in.Secrets = nil
+		signing = permanentSecrets(dropped.SecretInfo)
 		taken = append(taken, "signing secret")
 	}
-	if in.CheckAnswer == nil && h.CheckAnswer && dropped.AsProvider && !dropped.CheckAnswer {
-		h.CheckAnswer = false
-		taken = append(taken, "check_answer")
-	}
 	if len(taken) > 0 {
-		a.warnings = append(a.warnings, fmt.Sprintf("The handler %s seems to replace %s, so it has the same %s.",
-			in.Name, dropped.Name, strings.Join(taken, " and ")))
+		a.noteTakenOver(in, dropped, english.WordSeries(taken, "and"))
 	}
+	return signing
+}
+
+// mayTakeCredentials reports whether an entry omits credentials, or has them as an export shows the stored ones. It
+// compares no secret in plain text, which could be a guess.
+func (a *applier) mayTakeCredentials(ctx context.Context, in *Credentials, stored *inbox.Credentials) bool {
+	if stored.Empty() || a.api.checkCredentials(ctx, stored) != nil {
+		return false
+	}
+	exported := credentialsEntry(stored, maskSecret).value("credentials")
+	return in == nil || (keepsCredentials(in, stored) && slices.Equal(toJSON(in), exported))
+}
+
+func (a *applier) noteTakenOver(in *NewHandler, dropped *inbox.Handler, what string) {
+	a.warnings = append(a.warnings,
+		fmt.Sprintf("The handler %s seems to replace %s, so it has the same %s.", in.Name, dropped.Name, what))
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"math"
-	"strings"
 
 	"github.com/inboxd/inboxd/internal/core/browse"
 	"github.com/inboxd/inboxd/internal/inbox"
@@ -61,14 +60,14 @@ func (s *server) GetDelivery(ctx context.Context, request GetDeliveryRequestObje
 		Outcomes: make([]Outcome, len(d.Outcomes)),
 	}
 	for i, a := range d.Attempts {
-		detail.Attempts[i] = showAttempt(a)
+		detail.Attempts[i] = s.showAttempt(id.Handler, a)
 	}
 	for i, o := range d.Outcomes {
 		detail.Outcomes[i] = Outcome{
 			FinishedAt: o.FinishedAt.UTC(), Result: DeliveryStatus(o.Result), ReplayNo: o.ReplayNo, ClaimSeq: o.ClaimSeq,
 			Attempts: o.Attempts, MaxRetryCount: o.MaxRetryCount, ResponseStatus: some(o.ResponseStatus),
 			Duration: someDuration(o.Duration), LastError: some(o.LastError), LateAfter: someMessage(o.LateAfter),
-			ResponseBody: some(strings.ToValidUTF8(o.ResponseBody, "\uFFFD")),
+			ResponseBody: some(s.showAnswer(id.Handler, []byte(o.ResponseBody))),
 			SupersededBy: someMessage(o.SupersededBy),
 		}
 	}
@@ -160,11 +159,11 @@ func deliveryID(text string) (inbox.DeliveryID, error) {
 	return id, err
 }
 
-func showAttempt(a inbox.Attempt) Attempt {
+func (s *server) showAttempt(handler int64, a inbox.Attempt) Attempt {
 	return Attempt{
 		FinishedAt: a.FinishedAt.UTC(), ClaimSeq: a.ClaimSeq, ReplayNo: a.ReplayNo, RetryCount: a.RetryCount, Stale: a.Stale,
 		ResponseStatus: some(a.ResponseStatus), Duration: someDuration(a.Duration), Class: string(a.Class), Error: a.Error,
-		Owner: a.Owner, ResponseBody: strings.ToValidUTF8(string(a.ResponseBody), "\uFFFD"), Extra: some(a.Extra),
+		Owner: a.Owner, ResponseBody: s.showAnswer(handler, a.ResponseBody), Extra: some(a.Extra),
 	}
 }
 

@@ -45,7 +45,7 @@ func (s *server) ListAttempts(
 	for i, a := range page.Items {
 		list.Items[i] = AttemptEntry{
 			Delivery: a.DeliveryID.String(), Message: inbox.FormatMessage(a.Message), Handler: a.Handler, Source: a.Source,
-			Attempt: showAttempt(a.Attempt),
+			Attempt: s.showAttempt(a.DeliveryID.Handler, a.Attempt),
 		}
 	}
 	return list, nil
@@ -127,7 +127,7 @@ func (s *server) GetTimeline(ctx context.Context, request GetTimelineRequestObje
 			At: e.At.UTC().Truncate(time.Microsecond), Kind: EventKind(e.Kind), Delivery: someDelivery(e.Delivery),
 			Handler: some(e.Handler), Detail: some(e.Detail), ClaimSeq: some(e.ClaimSeq), ReplayNo: some(e.ReplayNo),
 			ResponseStatus: some(e.ResponseStatus), Duration: someDuration(e.Duration), Class: some(string(e.Class)),
-			Owner: some(e.Owner), ResponseBody: some(strings.ToValidUTF8(string(e.ResponseBody), "\uFFFD")),
+			Owner: some(e.Owner), ResponseBody: some(s.showAnswer(e.Delivery.Handler, e.ResponseBody)),
 			Actor: some(e.Actor.Name), Reason: some(e.Actor.Reason), Note: some(e.Actor.Note),
 			Job:      someNumber(e.Job),
 			SentBody: some(strings.ToValidUTF8(string(e.SentBody), "")), SentSize: some(e.SentSize),

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"strings"
 
 	"github.com/inboxd/inboxd/internal/inbox"
 )
@@ -24,7 +23,7 @@ func (s *server) showJobs(ctx context.Context, jobs ...inbox.Job) ([]Job, error)
 	outcomes, err := s.cfg.Store.JobOutcomes(ctx, jobs)
 	for i, o := range outcomes {
 		if o != nil {
-			shown[i].Outcome = showJobOutcome(o, within(ctx))
+			shown[i].Outcome = s.showJobOutcome(o, within(ctx))
 		}
 	}
 	return shown, err
@@ -32,7 +31,7 @@ func (s *server) showJobs(ctx context.Context, jobs ...inbox.Job) ([]Job, error)
 
 // showJobOutcome omits problems outside the caller's reach. A user's scope may have been reduced since the user
 // created the job.
-func showJobOutcome(o *inbox.JobOutcome, reach *inbox.Reach) *JobOutcome {
+func (s *server) showJobOutcome(o *inbox.JobOutcome, reach *inbox.Reach) *JobOutcome {
 	shown := &JobOutcome{
 		Delivered: o.Delivered, Failed: o.Failed, Parked: o.Parked, Pending: o.Pending, Held: o.Held,
 		MarkedDone: o.MarkedDone, Discarded: o.Discarded, Expired: o.Expired, Uncounted: o.Uncounted,
@@ -44,7 +43,7 @@ func showJobOutcome(o *inbox.JobOutcome, reach *inbox.Reach) *JobOutcome {
 			shown.Problems = append(shown.Problems, JobProblem{
 				Obstacle: string(p.Obstacle), Handler: p.Handler, Deliveries: p.Deliveries, Example: p.Example.String(),
 				Error: some(p.Error), ResponseStatus: some(p.ResponseStatus),
-				ResponseBody: some(strings.ToValidUTF8(string(p.ResponseBody), "\uFFFD")),
+				ResponseBody: some(s.showAnswer(p.Example.Handler, p.ResponseBody)),
 			})
 		}
 	}

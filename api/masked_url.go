@@ -57,3 +57,15 @@ func urlChanged(given, masked string, whole inbox.Secret) bool {
 	isStored := whole != "" && (given == whole.Reveal() || given == inbox.MaskURL(whole.Reveal(), nil))
 	return given != masked && !isStored && !isStillMissing
 }
+
+// showAnswer returns a handler's stored response as text. An error page may quote the URL, and 0.5.0 has stored those
+// with their random paths.
+func (s *server) showAnswer(handler int64, body []byte) string {
+	text := strings.ToValidUTF8(string(body), "\uFFFD")
+	if h := s.cfg.AsProvider.Snapshot().Handler(handler); h != nil && text != "" {
+		for _, secret := range inbox.URLSecrets(h.WholeURL(), nil) {
+			text = strings.ReplaceAll(text, "/"+secret, "/"+storedSecret)
+		}
+	}
+	return text
+}

@@ -1,9 +1,6 @@
 package api
 
-import (
-	"context"
-	"strings"
-)
+import "context"
 
 // ListParkedCauses handles GET /parked.
 func (s *server) ListParkedCauses(
@@ -23,7 +20,7 @@ func (s *server) ListParkedCauses(
 			Handler: c.Handler, LastErrorClass: string(c.Class), LastResponseStatus: c.ResponseStatus,
 			Deliveries: showCount(c.Count), Oldest: c.Oldest.UTC(), Newest: c.Newest.UTC(),
 			Example: c.Example.String(), LastError: c.LastError,
-			ResponseBody: some(strings.ToValidUTF8(string(c.ResponseBody), "\uFFFD")),
+			ResponseBody: some(s.showAnswer(c.Example.Handler, c.ResponseBody)),
 			MessageTypes: append([]string{}, c.MessageTypes...),
 		}
 	}

@@ -181,6 +181,7 @@ func TestChangesNameWhatTheyAffect(t *testing.T) {
 		{"handlers change app --type invoice.paid", backlog, "select only new messages"},
 		{"handlers change app --max-age 1h", backlog, "are parked"},
 		{"handlers change app --max-retry-count 3", backlog, "keep the number of retries"},
+		{"handlers change app --when-parked skip", backlog, "no longer strict"},
 		{"handlers change app --ordering none", backlog, "can overtake them"},
 	} {
 		a.Expect(t, 0, change[0], change[1:]...)
@@ -212,15 +213,22 @@ func TestARenamedHandlerSendsNothingTwice(t *testing.T) {
 	}
 	a.apply(t, "shop", "app", "")
 	a.apply(t, "shop", "books", "", "has the same signing secret", "app finishes its backlog, and skips each new message")
+	behindBacklog := a.provider.send(t, a.Instance, time.Now())
+	a.Expect(t, 0, "deliveries list --handler app --messages "+behindBacklog, " app ")
 	a.Expect(t, 0, "handlers resume app")
+	a.awaitFinished(t)
+	if err := a.RunTask(t, "dropped_handlers"); err != nil {
+		t.Fatal(err)
+	}
 	a.Expect(t, 0, "messages timeline "+receivers("books"), "no longer lists it")
+	a.Expect(t, 0, "export", "The handler app is left out")
 	a.Expect(t, 0, "messages get "+a.first, "DONE")
 	a.AwaitNoFinding(t, "sent_twice")
 
 	a.Expect(t, 0, "handlers change books --type other")
 	receivers("app")
 	a.Expect(t, 0, "handlers change books --type *")
-	a.apply(t, "shop", "app", "", "books finishes its backlog")
+	a.apply(t, "shop", "app", "", "books finishes its backlog", "app is listed again")
 	receivers("app")
 
 	a.Expect(t, 0, "handlers create third --as-provider --source shop --to "+a.url)

@@ -71,9 +71,7 @@ func Twins(handlers []*Handler) map[string]string {
 	}
 	twins := make(map[string]string)
 	for _, sharing := range byURL {
-		isReplaced := func(h *Handler) bool {
-			return h.Dropped && slices.ContainsFunc(sharing, func(other *Handler) bool { return other.Replaces(h) })
-		}
+		isReplaced := func(h *Handler) bool { return h.Skipping && h.Successor(sharing) != nil }
 		if len(sharing) > 1 {
 			findTwins(slices.DeleteFunc(slices.Clone(sharing), isReplaced), twins)
 		}

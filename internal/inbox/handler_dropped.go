@@ -5,20 +5,33 @@ import "slices"
 // A new name in a file is a new handler, and only a prune deletes the former one. Until then, the app would get each
 // message from both. So the former one skips a message if the new one sends it to the same place.
 
-// Replaces reports whether h is listed in the file that has dropped the other handler, and has its URL and transform.
-// Pull handlers have no URL: each has its own workers.
+// Replaces reports whether a file lists h, and h sends a message as the dropped handler would. Other credentials may
+// stand for another account. Pull handlers have no URL: each has its own workers.
 func (h *Handler) Replaces(dropped *Handler) bool {
-	if !dropped.Dropped || h.Dropped || h.Owner != dropped.Owner {
+	if !dropped.Dropped || h.Dropped || h.Owner == "" {
 		return false
 	}
-	hasURL := h.URL != "" && h.SecretURL != MissingSecret
+	canSend := h.URL != "" && len(h.MissingSecrets()) == 0
 	hasSameURL := h.WholeURL() == dropped.WholeURL() && h.TypeInURL == dropped.TypeInURL
-	return hasURL && hasSameURL && h.Transform == dropped.Transform
+	return canSend && hasSameURL && h.Transform == dropped.Transform && h.Credentials.Equal(dropped.Credentials)
+}
+
+// Successor returns the first of the handlers that Replaces h, or nil.
+func (h *Handler) Successor(handlers []*Handler) *Handler {
+	if !h.Dropped {
+		return nil
+	}
+	for _, other := range handlers {
+		if other.Replaces(h) {
+			return other
+		}
+	}
+	return nil
 }
 
 // Skips reports whether the handler leaves a message to one of the handlers that get it.
 func (h *Handler) Skips(m *Message, receivers []*Handler) bool {
-	return h.Dropped && slices.ContainsFunc(receivers, func(other *Handler) bool {
+	return h.Skipping && slices.ContainsFunc(receivers, func(other *Handler) bool {
 		return other.Replaces(h) && other.sendsSameItems(h, m)
 	})
 }

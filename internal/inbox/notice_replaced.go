@@ -19,7 +19,8 @@ var replacedTypes = []NoticeType{
 
 var (
 	dottedLiteral = regexp.MustCompile(`["']([a-z]+\.[a-z]*|\.[a-z]+)["']`)
-	incidentWords = regexp.MustCompile(`incident["'.]|updated["']|severity|needs_action`)
+	parkedWords   = regexp.MustCompile(`parked|delivery\.|deliveries`)
+	readsText     = regexp.MustCompile(`body\.\??text\b|body\[\??["']text`)
 )
 
 // takesType is HasType for a message of a source. It adds the incidents that a handler gets instead of other types.
@@ -36,35 +37,59 @@ func (h *Handler) hasOutdatedTypes() bool {
 	return slices.ContainsFunc(replacedTypes, has) || !slices.ContainsFunc(noticeTypes, has)
 }
 
-// acceptsAsReplaced reports whether the handler's expression would accept a notice about an incident if it had one of
-// the replaced types. Its other conditions still apply, such as one on the handler's name.
-func (h *Handler) acceptsAsReplaced(e Expressions, source *Source, m *Message) bool {
-	if source == nil || !isIncidentNotice(source.Name, m.MessageType) || incidentWords.MatchString(h.Expression) {
-		return false
-	}
+// otherNotice is a type that no expression was written for.
+const otherNotice = "other.notice"
+
+// answerToNotice corrects an expression's answer to a notice. It tries the notice under other types to learn which of
+// them the expression selects. Its other conditions still apply, such as one on the handler's name.
+func (h *Handler) answerToNotice(e Expressions, source *Source, m *Message, answer Answer) Answer {
 	var n Notice
 	if json.Unmarshal(m.Body, &n) != nil { // the body was erased
-		return false
+		return answer
+	}
+	acceptsAs := func(t NoticeType) bool {
+		return e.Evaluate(n.as(t, m), source, []string{h.Expression})[0].Yes
 	}
 
-	return slices.ContainsFunc(replacedTypes, func(t NoticeType) bool {
-		n.Type = t
-		n.ID = string(t) + strings.TrimPrefix(m.MessageID, m.MessageType)
-		replaced := *m
-		replaced.MessageID = n.ID
-		replaced.MessageType = string(t)
-		replaced.Body, _ = json.Marshal(n) // it was just decoded
-		return e.Evaluate(&replaced, source, []string{h.Expression})[0].Yes
-	})
+	switch {
+	case answer.Yes && n.Type == NoticeParked && !h.typesNameParked():
+		return Answer{Yes: !acceptsAs(otherNotice)}
+	case answer.Yes || !isIncidentNotice(OwnSource, m.MessageType):
+		return answer
+	case acceptsAs(NoticeIncidentOpened) || acceptsAs(otherNotice): // it leaves this notice out on purpose
+		return answer
+	case slices.ContainsFunc(replacedTypes, acceptsAs):
+		return Answer{Yes: true}
+	}
+	return answer
+}
+
+// as returns the message that the notice would be with another type, without the fields that this type lacks.
+func (n Notice) as(t NoticeType, m *Message) *Message {
+	n.ID = string(t) + strings.TrimPrefix(n.ID, string(n.Type))
+	n.Type = t
+	n.Deliveries = nil
+	if !isIncidentNotice(OwnSource, string(t)) {
+		n.Incident = ""
+		n.Severity = ""
+		n.NeedsAction = false
+	}
+
+	other := *m
+	other.MessageID = n.ID
+	other.MessageType = string(t)
+	other.Body, _ = json.Marshal(n) // it was just decoded
+	return &other
 }
 
 // namesReplacedType reports whether an expression or a transform that doesn't know incidents quotes a replaced type, or
 // a part of one such as "handler.".
 func namesReplacedType(code string) bool {
 	isReplaced := func(literal []string) bool {
-		return slices.ContainsFunc(replacedTypes, func(t NoticeType) bool { return strings.Contains(string(t), literal[1]) })
+		has := func(t NoticeType) bool { return strings.Contains(string(t), literal[1]) }
+		return slices.ContainsFunc(replacedTypes, has) && !has(NoticeIncidentOpened) && !has(NoticeIncidentClosed)
 	}
-	return !strings.Contains(code, "incident.") &&
+	return !strings.Contains(code, "incident.opened") && !strings.Contains(code, `"incident."`) &&
 		slices.ContainsFunc(dottedLiteral.FindAllStringSubmatch(code, -1), isReplaced)
 }
 
@@ -87,6 +112,10 @@ func (h *Handler) OutdatedSetting() string {
 // OutdatedWarnings describes the handler's OutdatedSetting, if it has one.
 func (h *Handler) OutdatedWarnings() []string {
 	setting := h.OutdatedSetting()
+	if setting == "" && h.GetsIncidents() && readsText.MatchString(h.Expression) {
+		return []string{"The expression of the handler " + h.Name + " reads a notice's text, which changes between " +
+			"releases, so it may miss alerts. Use the fields type, handler, source and severity instead."}
+	}
 	if setting == "" {
 		return nil
 	}
@@ -98,6 +127,6 @@ func (h *Handler) OutdatedWarnings() []string {
 // or the replaced notices. So the value must suit the subscription, or a rollback leaves the handler without alerts.
 func (h *Handler) IncidentsColumn() bool {
 	namesIncidents := h.HasType(string(NoticeIncidentOpened)) || h.HasType(string(NoticeIncidentClosed))
-	wantsOnlyParked := h.expressionNamesParked() && !incidentWords.MatchString(h.Expression)
+	wantsOnlyParked := parkedWords.MatchString(h.Expression) && !strings.Contains(h.Expression, "incident")
 	return h.SubscribesTo(OwnSource) && namesIncidents && !wantsOnlyParked && h.OutdatedSetting() == ""
 }

@@ -230,8 +230,9 @@ type Handler struct {
 
 	SafeDefaults bool // see Source.SafeDefaults
 
-	Owner   string // of the latest apply that listed the handler; "" if none did
-	Dropped bool   // that owner has since applied a file without it; see Replaces
+	Owner    string // of the latest apply that listed the handler; "" if none did
+	Dropped  bool   // that owner has since applied a file without it
+	Skipping bool   // it is dropped, and leaves new messages to a handler that Replaces it
 
 	OpenBreaker *OpenBreaker // set if the breaker was open on any instance when read; outdated in a snapshot
 }

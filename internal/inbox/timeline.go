@@ -427,7 +427,7 @@ func whyNot(m *MessageState, h *Handler, answers map[int64]Answer) string {
 		return "the handler subscribes, but was registered after the message arrived"
 	case h.UpdatedAt.After(m.ReceivedAt):
 		return "the handler subscribes now, but was changed after the message arrived"
-	case h.Dropped:
+	case h.Skipping:
 		return "the handler's file no longer lists it, so it skips the messages that a listed handler sends to its URL"
 	}
 	return "the handler subscribes, but any record of its delivery has expired"

@@ -161,6 +161,11 @@ func effectsOnAll(before, after *inbox.Handler) (effects []string) {
 	if fewerTypes || (after.Expression != "" && after.Expression != before.Expression) {
 		effects = append(effects, "They are still sent, because types and expressions select only new messages.")
 	}
+	beginsToPass := after.PassRejected && !before.PassRejected
+	beginsToSkip := after.WhenParked == inbox.WhenParkedSkip && before.WhenParked != inbox.WhenParkedSkip
+	if before.HasOrder() && (beginsToPass || beginsToSkip) {
+		effects = append(effects, "The order is no longer strict, so they can pass one that is rejected or parked.")
+	}
 	if after.MaxAge != 0 && (before.MaxAge == 0 || after.MaxAge < before.MaxAge) {
 		effects = append(effects, "Those that are older than the new maximum age are parked at their next failure.")
 	}

@@ -39,6 +39,7 @@ type Incident struct {
 	toldAt       time.Time
 	kinds        string // of the findings that it has had, separated by spaces; only appended to
 	toldKinds    string
+	toldAll      bool // false if 0.5.0 has stored its notices, which only some handlers got
 	settled      bool // it is closed, and no notice is due
 }
 
@@ -74,7 +75,7 @@ const (
 	incidentColumns = `
 SELECT id, source_id, handler_id, name, severity, kind, summary, affected, began_at, opened_at, closed_at,
        notices, told_severity, told_at, settled, coalesce(kinds, kind), coalesce(told_kinds, kinds, kind),
-       left_behind
+       left_behind, told_all
 FROM incident`
 
 	listIncidents = incidentColumns + `
@@ -100,14 +101,14 @@ ON CONFLICT DO NOTHING`
 UPDATE incident
 SET severity = @severity, kind = @kind, summary = coalesce(@summary, summary), affected = @affected,
     closed_at = coalesce(closed_at, @closed), notices = @notices, told_severity = @told_severity, told_at = @told,
-    settled = @settled, kinds = @kinds, told_kinds = @told_kinds, left_behind = @left
+    settled = @settled, kinds = @kinds, told_kinds = @told_kinds, left_behind = @left, told_all = @told_all
 WHERE id = @id AND NOT settled AND notices <= @notices`
 )
 
 func scanIncident(row pgx.CollectableRow) (i Incident, err error) {
 	err = row.Scan(&i.ID, &i.SourceID, &i.HandlerID, &i.Name, &i.Severity, &i.Kind, &i.Summary, &i.Affected, &i.BeganAt,
 		&i.OpenedAt, pg.Nullable(&i.ClosedAt), &i.notices, &i.toldSeverity, pg.Nullable(&i.toldAt), &i.settled,
-		&i.kinds, &i.toldKinds, &i.Left)
+		&i.kinds, &i.toldKinds, &i.Left, &i.toldAll)
 	return i, err
 }
 
@@ -161,6 +162,7 @@ func (db *DB) Save(ctx context.Context, incidents []Incident) error {
 		args["told_severity"] = string(i.toldSeverity)
 		args["told"] = pg.OrNullTime(i.toldAt)
 		args["told_kinds"] = i.toldKinds
+		args["told_all"] = i.toldAll
 		args["left"] = i.Left
 		batch.Queue(changeIncident, args)
 	}

@@ -86,6 +86,10 @@ func TestIncidents(t *testing.T) {
 			{seconds: 50, books: warning, isOver: true},
 			{seconds: 20},
 		}},
+		{"0.5.0 has announced it", "opened critical books, updated critical books", []phase{
+			{seconds: 80, books: critical},
+			{seconds: 80, books: critical, newLeader: true, sql: `UPDATE incident SET told_all = DEFAULT`},
+		}},
 		{"it lasts long", "opened critical books, updated critical books", []phase{{seconds: 4000, books: critical}}},
 		{"two problems", "opened warning shop, opened critical books", []phase{
 			{seconds: 80, books: critical, shop: warning},

@@ -33,7 +33,7 @@ func (v *verdict) doubtfulTypes(h *inbox.Handler) {
 
 	for _, problem := range h.OutdatedWarnings() {
 		severity, effect := severityNote, "Its alerts still arrive."
-		if h.OutdatedSetting() == "transform" {
+		if setting := h.OutdatedSetting(); setting != "types" && setting != "expression" {
 			severity, effect = severityWarning, "Until then, its alerts may be wrong or fail."
 		}
 		v.advise(severity, "handler_type_doubtful", problem, effect)

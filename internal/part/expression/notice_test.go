@@ -26,6 +26,12 @@ func TestExpressionsOnReplacedNotices(t *testing.T) {
 		{`body.id.startsWith("source.")`, updated, true, "expression"},
 		{`body.type.endsWith(".failing") && body.handler == "books"`, updated, true, "expression"},
 		{`body.type.endsWith(".failing") && body.handler == "stock"`, updated, false, "expression"},
+		{`message_type == "handler.failing" || message_type == "incident.closed"`, updated, true, "expression"},
+		{`message_type == "handler.failing" && body.handler != "order-updated"`, updated, true, "expression"},
+		{`message_type == "handler.failing" && !has(body.incident)`, updated, true, "expression"},
+		{`message_type.endsWith(".opened")`, updated, false, ""},
+		{`body.type.endsWith("parked")`, parked, true, ""},
+		{`has(body.deliveries)`, parked, true, ""},
 		{`body.handler == "stock"`, updated, false, ""},
 		{`message_type != "incident.updated"`, updated, false, ""},
 		{`!message_type.startsWith("incident.") || body.severity == "critical"`, updated, false, ""},
@@ -37,6 +43,10 @@ func TestExpressionsOnReplacedNotices(t *testing.T) {
 			ID: 1, Sources: []string{inbox.OwnSource}, MessageTypes: []string{"*"}, Expression: test.expression,
 		}
 		n := inbox.Notice{ID: string(test.notice) + "/1/2", Type: test.notice, Handler: "books", Severity: "warning"}
+		n.Incident = "1"
+		if test.notice == parked {
+			n = inbox.Notice{ID: n.ID, Type: parked, Handler: "books", Deliveries: []string{"1-1"}}
+		}
 		body, _ := json.Marshal(n)
 		m := &inbox.Message{MessageID: n.ID, MessageType: string(n.Type), ContentType: "application/json", Body: body}
 

@@ -29,7 +29,8 @@ func (db *DB) Handlers(ctx context.Context) ([]*inbox.Handler, error) {
 var handlerColumns = `id, name, created_at, updated_at, now(), secrets, secret_info, credentials, sealed_url,
        CASE WHEN paused THEN pause_reason ELSE '' END, open.since, open.reason,
        (SELECT polled_at FROM handler_poll WHERE handler_id = handler.id), both_header_names, secret_grants,
-       safe_defaults, handler.owner, dropped, auto_ordering = ordering, ` + handlerSettings.Names + `
+       safe_defaults, handler.owner, dropped, skipping, auto_ordering = ordering,
+       ` + handlerSettings.Names + `
 FROM handler CROSS JOIN LATERAL (
     SELECT min(opened_at) AS since, min(reason) AS reason FROM breaker
     WHERE handler_id = handler.id AND seen_at > now() - ` + pg.BreakerSeen + `
