@@ -137,6 +137,9 @@ func TestCSVOfAnIncident(t *testing.T) {
 		}
 	}
 	mine.refused(t, api.ProblemInvalid, "GET", "/api/v1/export/messages?job="+retry.ID, "")
+
+	running := into[api.Job](t, g.must(t, 201, "POST", "/api/v1/jobs", replayAll))
+	g.refused(t, api.ProblemConflict, "GET", "/api/v1/export/messages?job="+running.ID, "")
 }
 
 func TestCSVHasFieldsAndLookupValues(t *testing.T) {

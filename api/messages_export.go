@@ -39,6 +39,9 @@ func (s *server) ExportMessages(
 	if err := checkExportFields(p.Field, isCSV); err != nil {
 		return nil, err
 	}
+	if err := s.checkJobHasEnded(ctx, sel.Job); err != nil {
+		return nil, err
+	}
 	return exportResponse(func(w http.ResponseWriter) error {
 		leave, err := s.streams.enter(ctx)
 		if err != nil {
@@ -247,4 +250,16 @@ func (e *messageExport) writeLine(value any) error {
 
 func (e *messageExport) extendDeadline() error {
 	return http.NewResponseController(e.w).SetWriteDeadline(time.Now().Add(exportWriteTimeout))
+}
+
+// checkJobHasEnded refuses the export of a running job, which would look complete. id is 0 for no job.
+func (s *server) checkJobHasEnded(ctx context.Context, id int64) error {
+	if id == 0 {
+		return nil
+	}
+	job, err := s.cfg.Store.Job(ctx, id)
+	if err == nil && job.Status == inbox.JobRunning {
+		return conflict("The job %d is still running, so the export would lack some of its messages. Wait for its end.", id)
+	}
+	return err
 }

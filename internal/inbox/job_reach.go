@@ -22,7 +22,8 @@ func (j *Job) NamesHandlers() bool {
 func (j *Job) RepeatsWork() bool {
 	f := &j.Filter
 	namesOneMessage := len(f.Messages) == 1 || f.MessageID != ""
-	mayBeAccepted := f.HasStatus(Done) || (j.Targets != nil && f.HandlerID != 0) // then the status is that handler's
+	hasStatusOfOne := j.Targets != nil && f.HandlerID != 0 // the other handlers may have any
+	mayBeAccepted := f.HasStatus(Done) || f.HasStatus(Duplicate) || hasStatusOfOne
 	return j.Action == JobReplay && !f.Missed && mayBeAccepted && !namesOneMessage
 }
 

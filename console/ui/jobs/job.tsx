@@ -80,7 +80,7 @@ export function JobPage({ id, me }: { id: string; me: Me }): JSX.Element {
           </dl>
           <Problems job={j} />
           <Command text={commandOf(j)} />
-          {j.moved === 0 ? null : <JobExport job={j} />}
+          {j.moved === 0 || j.status === 'running' ? null : <JobExport job={j} />}
           <JobDeliveries job={j} skipped={false} />
           {j.skipped === 0 ? null : <JobDeliveries job={j} skipped />}
         </>

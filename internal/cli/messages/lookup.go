@@ -133,8 +133,8 @@ func noteRelated(ctx context.Context, c *cli.IO, api *client.Client, keys []stri
 	for _, f := range slices.Backward(page.Related) {
 		numbers = append(numbers, f.Message.ID)
 	}
-	fmt.Fprintln(c.Err, "note: --key leaves out the related messages that inboxd lookup shows. To select them, "+
-		"replace it with --messages", strings.Join(numbers, ","))
+	fmt.Fprintln(c.Err, "note: --key leaves out the related messages that inboxd lookup shows. To include them, "+
+		"run the command a second time, and replace it with --messages", strings.Join(numbers, ","))
 	if page.MoreRelated {
 		fmt.Fprintln(c.Err, "Those are only the newest related messages.")
 	}
