@@ -143,8 +143,8 @@ func (a *applier) mayShowEqualURL(h *inbox.Handler) bool {
 func (a *applier) noteSuccessor(dropped, next *inbox.Handler) {
 	a.note("", "The handler %s finishes its backlog, and skips each new message that %s sends to the same URL. It "+
 		"begins to skip when it has no ordered backlog, and %[2]s has no failures.", dropped.Name, next.Name)
-	sharesSecret := slices.ContainsFunc(next.Secrets, func(s inbox.Secret) bool { return slices.Contains(dropped.Secrets, s) })
-	if !sharesSecret && !next.AsProvider {
+	isShared := func(s inbox.Secret) bool { return slices.Contains(dropped.Secrets, s) }
+	if !slices.ContainsFunc(next.Secrets, isShared) && !next.AsProvider {
 		a.note("", "If the app of %s verifies signatures, it needs the signing secret of %s.", dropped.Name, next.Name)
 	}
 }

@@ -47,7 +47,7 @@ SET ordering_key = CASE WHEN id < (SELECT min(id) + 3 FROM inbox_message) THEN '
 	f.Exec(t, `ANALYZE inbox_message`)
 
 	for key, want := range map[string]int{"rare": 3, "common": 50} {
-		match := &inbox.MessageState{Message: inbox.Message{SourceID: f.SourceID, OrderingKey: key}}
+		match := &inbox.MessageState{SourceID: f.SourceID, OrderingKey: key}
 		cost := f.CostOf(t, func(pool pg.Pool) error {
 			related, _, err := browse.NewDB(pool).Related(t.Context(), []*inbox.MessageState{match})
 			if len(related) != want {
