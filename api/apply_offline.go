@@ -19,7 +19,7 @@ func Validate(ctx context.Context, c Config, in *ApplyRequest) ([]FieldError, *P
 	unlisted := unlistedSources(in)
 	for _, names := range unlisted {
 		for _, name := range names {
-			store.sources[name] = &inbox.Source{Name: name}
+			store.sources[name] = &inbox.Source{Name: name, Provider: "stripe"} // its key allows all settings of a handler
 		}
 	}
 

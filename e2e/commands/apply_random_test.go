@@ -19,13 +19,19 @@ import (
 // randomEntry has the YAML of each field.
 type randomEntry map[string]string
 
-// with adds some of the choices, which have the form "field: value".
+// set adds fields, which have the form "field: value; field: value".
+func (e randomEntry) set(fields string) randomEntry {
+	for field := range strings.SplitSeq(fields, "; ") {
+		name, value, _ := strings.Cut(field, ": ")
+		e[name] = value
+	}
+	return e
+}
+
+// with sets some of the choices.
 func (e randomEntry) with(r *rand.Rand, most int, choices ...string) randomEntry {
 	for range r.IntN(most + 1) {
-		for field := range strings.SplitSeq(oneOf(r, choices...), "; ") {
-			name, value, _ := strings.Cut(field, ": ")
-			e[name] = value
-		}
+		e.set(oneOf(r, choices...))
 	}
 	return e
 }
@@ -188,11 +194,7 @@ func TestValidateAgreesWithTheServer(t *testing.T) {
 		c.Settings.CredentialRefs = []string{reference}
 	})
 	entry := func(r *rand.Rand, name string, valid []string) randomEntry {
-		e := randomEntry{"name": name}
-		for len(e) == 1 {
-			e.with(r, 1, strings.ReplaceAll(oneOf(r, valid...), "SECRET", fmt.Sprintf("%q", reference)))
-		}
-		return e
+		return randomEntry{"name": name}.set(strings.ReplaceAll(oneOf(r, valid...), "SECRET", fmt.Sprintf("%q", reference)))
 	}
 
 	counts := make(map[int]int)
@@ -201,9 +203,11 @@ func TestValidateAgreesWithTheServer(t *testing.T) {
 		sources := []randomEntry{entry(r, "shop", validSources), entry(r, "bank", validSources)}
 		handlers := []randomEntry{entry(r, "books", validTargets).with(r, 2, handlerChoices...)}
 		handlers[0]["sources"] = oneOf(r, "[shop]", "[shop, bank]", `["*"]`)
-		if r.IntN(2) == 0 {
-			sources[0].with(r, 1, wrongSources...)
-			handlers[0].with(r, 1, wrongHandlers...)
+		switch n := int(seed / 4); seed % 4 { // each mistake has its turn
+		case 0:
+			sources[0].set(wrongSources[n%len(wrongSources)])
+		case 1:
+			handlers[0].set(wrongHandlers[n%len(wrongHandlers)])
 		}
 		if sources[0]["name"] != "shop" {
 			handlers[0]["sources"] = "[bank]" // only the server knows that it lacks a source
@@ -266,6 +270,8 @@ func TestValidateNeedsNoSecrets(t *testing.T) {
 	const stripe, own = "provider: stripe", `sources: ["shop-${NO_STAGE}"]`
 	validate(0, stripe, own, "valid: 1 source and 1 handler", "NO_SECRET, NO_SLOTS, NO_STAGE, NO_URL")
 	validate(0, stripe, "sources: [strpe]", "inboxd.yaml:2: handler books: sources: has strpe, which the file doesn't")
+	validate(0, stripe, "sources: [other], max_concurrency: 20, backoff_base: 1m")
+	validate(0, `provider: "${NO_PROVIDER}"`, own+", max_concurrency: 20")
 	validate(2, stripe, `sources: [strpe], expression: "body.amount >"`, "handler books: expression: ")
 	validate(2, stripe, own+`, message_types: ["!a"]`, "message_types[0]: must not begin with !")
 	validate(2, stripe, own+", latest_only: true", "latest_only: ")

@@ -175,8 +175,8 @@ func (e *uncertainEntry) remove(field string) {
 // giveUp replaces the entry by a valid one, so that the others keep their paths and can refer to its name.
 func (e *uncertainEntry) giveUp() {
 	valid := map[string]any{"pull": true, "sources": []string{"*"}}
-	if e.isSource {
-		valid = map[string]any{"provider": inbox.ProviderOutbox, "secrets": []string{masked}}
+	if e.isSource { // Stripe's key allows all settings of a handler
+		valid = map[string]any{"provider": "stripe", "secrets": []string{masked}}
 	}
 	valid["name"] = e.fields["name"]
 	*e = uncertainEntry{text: e.text, fields: valid}

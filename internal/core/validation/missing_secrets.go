@@ -8,6 +8,9 @@ import (
 	"github.com/inboxd/inboxd/internal/inbox"
 )
 
+// standIn takes the place of a missing secret in a check.
+const standIn = "missing"
+
 // checkEnteredParts checks a source except for the secrets that have not been entered yet.
 func checkEnteredParts(checker Checker, source *inbox.Source) error {
 	missing := source.MissingSecrets()
@@ -24,6 +27,9 @@ func checkEnteredParts(checker Checker, source *inbox.Source) error {
 		entered.SecretQueue = ""
 	}
 	all := []error{checker.CheckSource(&entered)}
+	if all[0] == nil && len(entered.Secrets) == 0 && len(source.Secrets) > 0 {
+		return checkTakesSecret(checker, &entered)
+	}
 	if joined, ok := all[0].(interface{ Unwrap() []error }); ok { // only the outermost is split
 		all = slices.Clone(joined.Unwrap())
 	}
@@ -31,6 +37,16 @@ func checkEnteredParts(checker Checker, source *inbox.Source) error {
 		wrong, ok := errors.AsType[*inbox.InvalidError](err)
 		return ok && wrong.Field == "secrets" && slices.Contains(missing, "secrets")
 	})...)
+}
+
+// checkTakesSecret refuses a missing secret that could never be entered, because the source verifies nothing.
+func checkTakesSecret(checker Checker, withoutSecrets *inbox.Source) error {
+	withStandIn := *withoutSecrets
+	withStandIn.Secrets = []inbox.Secret{standIn}
+	if wrong, ok := errors.AsType[*inbox.InvalidError](checker.CheckSource(&withStandIn)); ok && wrong.Field == "secrets" {
+		return wrong
+	}
+	return nil
 }
 
 // HandlerSecrets refuses a handler whose secrets, credentials or URL can't be used, apart from those entered later.
@@ -50,7 +66,6 @@ func withStandIns(c *inbox.Credentials) *inbox.Credentials {
 	if !c.Incomplete() {
 		return c
 	}
-	const standIn = "missing"
 	filled, _ := c.Map(func(s inbox.Secret) (inbox.Secret, error) {
 		if isMissing(s) {
 			return standIn, nil
