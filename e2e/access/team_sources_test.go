@@ -85,13 +85,14 @@ func TestSourceSecretsStayIn(t *testing.T) {
 		askAPI(t, i, http.StatusCreated, http.MethodPost, "/sources", "{"+source+"}")
 	}
 
+	const open = `"access": {"path_token": ""}`
 	for _, tt := range []struct {
 		by             *rig.Instance
 		source, change string
 		want           int
 	}{
-		{team, "pay-hub", `{"provider": "microsoft-graph"}`, 422},
-		{i, "pay-hub", `{"provider": "microsoft-graph"}`, 422},
+		{team, "pay-hub", `{"provider": "microsoft-graph", ` + open + `}`, 422},
+		{i, "pay-hub", `{"provider": "microsoft-graph", ` + open + `}`, 422},
 		{team, "pay-dhl", `{"settings": {"signature": {"in": "json:shipments[0].status.statusCode"}}}`, 422},
 		{team, "pay-dhl", `{"settings": {"signature": {"in": "header:Content-Type"}}}`, 422},
 		{team, "pay-ref", `{"provider": "bitbucket"}`, 422},
@@ -102,7 +103,7 @@ func TestSourceSecretsStayIn(t *testing.T) {
 		{i, "pay-outbox", `{"provider": "github"}`, 422},
 
 		{team, "pay-hub", `{"provider": "bitbucket"}`, 200},
-		{team, "pay-hub", `{"provider": "microsoft-graph", "secrets": ["the team's own text"]}`, 200},
+		{team, "pay-hub", `{"provider": "microsoft-graph", "secrets": ["the team's own text"], ` + open + `}`, 200},
 		{team, "pay-dhl", `{"settings": {"signature": {"in": "header:X-Other"}}}`, 200},
 		{team, "pay-open", `{"settings": {"sample": {"body": "$path"}}}`, 200},
 	} {
