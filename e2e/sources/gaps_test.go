@@ -147,11 +147,12 @@ func TestAPIKeyStaysSecret(t *testing.T) {
 	ask(201, "POST", "/sources", rig.ListedSource(f, "code"), `"has_api_key":true`)
 	rig.Eventually(t, "the key is used", func() bool { return requests.Load() > 0 })
 
+	open := object{"path_token": ""}
 	moved := f.Config()
 	moved["owner"] = "other"
 	for _, change := range []object{
 		{"provider": "chargebee", "secrets": []string{"user:password"}},
-		{"provider": "none", "secrets": []string{}},
+		{"provider": "none", "secrets": []string{}, "access": open},
 		{"api_config": moved},
 	} {
 		ask(422, "PATCH", "/sources/code", change, "must be given again")
@@ -175,7 +176,7 @@ func TestAPIKeyStaysSecret(t *testing.T) {
 	entry["name"], entry["api_key"] = "copy", "***"
 	ask(200, "POST", "/apply", apply, "has not been entered yet, so the gap check")
 	ask(200, "PATCH", "/sources/copy", object{"api_key": key}, `"has_api_key":true`)
-	ask(200, "PATCH", "/sources/copy", object{"api_key": "", "provider": "none", "secrets": []string{}}, "")
+	ask(200, "PATCH", "/sources/copy", object{"api_key": "", "provider": "none", "secrets": []string{}, "access": open}, "")
 
 	// The key verifies nothing, even if its ciphertext is copied to the secrets.
 	ask(200, "GET", "/sources/code", nil, `"secret_count":1`)

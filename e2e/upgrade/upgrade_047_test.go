@@ -51,7 +51,8 @@ func TestUpgrade047(t *testing.T) {
 	w := rig.WorldAt(t, url)
 	i := w.Start(t)
 
-	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "inboxd.yaml", file047), "no differences")
+	i.Expect(t, 0, "apply "+rig.YAMLFile(t, "inboxd.yaml", file047),
+		"~ handler books", `+     ordering: "auto"`, "1 changed, 0 deleted, 2 unchanged", `still has body_form: "item"`)
 	i.Expect(t, 0, "export", "group=inboxd", "message_days: 1825")
 	i.Expect(t, 0, "tokens list", "mobile-*")
 	refused := i.Quarantined(t, 2)[0]
