@@ -176,7 +176,8 @@ func TestAPIKeyStaysSecret(t *testing.T) {
 	entry["name"], entry["api_key"] = "copy", "***"
 	ask(200, "POST", "/apply", apply, "has not been entered yet, so the gap check")
 	ask(200, "PATCH", "/sources/copy", object{"api_key": key}, `"has_api_key":true`)
-	ask(200, "PATCH", "/sources/copy", object{"api_key": "", "provider": "none", "secrets": []string{}, "access": open}, "")
+	withoutKey := object{"api_key": "", "provider": "none", "secrets": []string{}, "access": open}
+	ask(200, "PATCH", "/sources/copy", withoutKey, "")
 
 	// The key verifies nothing, even if its ciphertext is copied to the secrets.
 	ask(200, "GET", "/sources/code", nil, `"secret_count":1`)
