@@ -21,8 +21,8 @@ type Command struct {
 	List     messagesList     `cmd:"" help:"List messages, newest first. With --handler, the table shows their status at that handler."`
 	Get      messagesGet      `cmd:"" help:"Show a message with its deliveries and headers. With --json, the output includes the body."`
 	Timeline messagesTimeline `cmd:"" help:"Show the history of a message: its receipt, delivery attempts and operators' actions."`
-	Retry    messagesRetry    `cmd:"" help:"Like inboxd replay --failed, for the messages that list shows with the same flags."`
-	Replay   messagesReplay   `cmd:"" help:"Like inboxd replay, for the finished deliveries of the messages that list shows with the same flags."`
+	Retry    messagesRetry    `cmd:"" help:"Like inboxd replay --failed, with the filter flags of list."`
+	Replay   messagesReplay   `cmd:"" help:"Like inboxd replay, for finished deliveries, with the filter flags of list."`
 	Discard  messagesDiscard  `cmd:"" help:"Discard the parked deliveries of the messages that list shows with the same flags."`
 	Export   messagesExport   `cmd:"" help:"Print the messages that list shows with the same flags, as JSON Lines with their headers and bodies, or as CSV."`
 	Erase    messagesErase    `cmd:"" help:"Erase the content of one message, or of all messages that match a filter. This can't be undone."`

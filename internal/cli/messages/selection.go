@@ -19,7 +19,7 @@ type messageFilter struct {
 // historyFilter selects messages by what has happened to them, which a later retry or replay doesn't change.
 type historyFilter struct {
 	Job            *string `placeholder:"N" help:"Select the messages that the job with this number has acted on."`
-	ResponseStatus *int    `placeholder:"N" help:"Select the messages that a handler has ever answered with this HTTP status code."`
+	ResponseStatus *int    `placeholder:"N" help:"Select the messages that have ever got this HTTP status code."`
 }
 
 // statuses returns the statuses as a request's body has them.

@@ -187,7 +187,7 @@ func (cmd *archiveRestore) Run(ctx context.Context, c *cli.IO) error {
 
 type archiveReplay struct {
 	archiveSelection
-	ToHandler   string `placeholder:"NAME" help:"Deliver only to this handler. Without it, each message goes to the handlers that received it before."`
+	ToHandler   string `placeholder:"NAME" help:"Deliver only to this handler, instead of those that had each message."`
 	AllHandlers bool   `help:"Allow a replay that reaches several handlers."`
 	Pace        int    `placeholder:"N" help:"Maximum deliveries per second; 0 means no limit."`
 	messages.WaitFlags
